@@ -56,7 +56,8 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     /// <summary>The terms of a cluster that is known by its rows alone.</summary>
     public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes)
     {
-        var primaries = nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name)).DistinctBy(p => p.Shard);
+        var primaries = nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name))
+            .DistinctBy(p => p.Shard);
         return new(
             nodes.Any(node => node.Role is not null) ? primaries.ToDictionary() : null,
             nodes.Max(node => (double?)node.Capacity.CpuMillicores) ?? 0);

@@ -43,6 +43,15 @@ public sealed class HealthTests : ConsoleContext
     }
 
     [Fact]
+    public void An_outage_without_an_alert_yet_is_not_called_fine()
+    {
+        Cluster.Shape = s => s with { Status = ClusterStatus.Down, NodesDown = 1 };
+        Cluster.Needs.Clear();
+
+        Assert.DoesNotContain("No action required", TextOf(RenderAs<OverviewPage>("operator")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_degraded_cluster_counts_its_under_replicated_shards()
     {
         Cluster.Shape = s => s with { Status = ClusterStatus.Degraded, StatusReason = "n3", NodesDown = 1, ShardsUnderReplicated = 4 };

@@ -18,12 +18,12 @@ public sealed class SettingsTests : ConsoleContext
     public void The_default_and_the_preview_appear_only_with_a_change()
     {
         var page = RenderAs<SettingsPage>("administrator");
-        Assert.EndsWith("of a core.", Assert.Single(page.FindAll(".setting .note, #preview")).TextContent, StringComparison.Ordinal);
+        Assert.Empty(page.FindAll(".setting .note[id], #preview"));
         Assert.Matches("70 %.*5 to 100", page.Find("#set-comfortZone").Closest("[title]")!.GetAttribute("title"));
 
         page.Find("#set-comfortZone").Change("65");
 
-        Assert.Equal(["default-comfortZone", "preview"], page.FindAll(".setting .note, #preview").Select(e => e.Id));
+        Assert.Equal(["default-comfortZone", "preview"], page.FindAll(".setting .note[id], #preview").Select(e => e.Id));
     }
 
     [Theory]

@@ -32,7 +32,8 @@ internal static class PlanViews
             ("Reason", plan.Reason), ("Kind", plan.Purpose),
             ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
             ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
-                .Select(spot => $"{spot.Name} {PlanPhrases.Value(spot, spot.Before, terms)} -> {PlanPhrases.Value(spot, spot.After, terms)}"))),
+                .Select(spot =>
+                    $"{spot.Name} {PlanPhrases.Value(spot, spot.Before, terms)} -> {PlanPhrases.Value(spot, spot.After, terms)}"))),
             ("Predicted until", plan.HasPrediction ? plan.PlannedUntil : null),
             ("Overdue", plan.Overdue ? "yes: the overload was due before the plan started" : null),
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),

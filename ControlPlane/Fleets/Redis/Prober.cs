@@ -121,7 +121,8 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
             // A fixed period could always meet the same phase of a quota's period.
             var mean = targets.Length > 12 ? ManyMs : FewMs;
             await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(mean / 2, 3 * mean / 2)), time, stopping);
-            var round = await Task.WhenAll(targets.Select(async target => (target.Id, Took: await ProbeAsync(target.Id, target.Connection))));
+            var round = await Task.WhenAll(
+                targets.Select(async target => (target.Id, Took: await ProbeAsync(target.Id, target.Connection))));
             if (!punctuality.IsLate)
             {
                 lock (gate)

@@ -17,13 +17,15 @@ internal sealed class FigureComparison(ConsoleTab tab, RestCrawler rest, FaultLo
         await tab.OpenAsync(Urls.Shards);
         foreach (var shard in shards.Take(8))
         {
-            Expect("tbody tr", $"{shard.GetProperty("id")}", Show.Count((long)Number(shard, "keys")), Show.Bytes(Number(shard, "dataBytes")),
+            Expect(
+                "tbody tr", $"{shard.GetProperty("id")}", Show.Count((long)Number(shard, "keys")), Show.Bytes(Number(shard, "dataBytes")),
                 Show.FinePercent(Number(shard, "now") / capacity), Show.FinePercent(Number(shard, "peak") / capacity));
         }
 
         await tab.OpenAsync($"?segment={segment}");
         Expect(".figure", "Keys", Show.Compact(shards.Sum(shard => Number(shard, "keys"))));
-        Expect(".segment-drawer .factrow", Show.FinePercent(Number(detail, "scoreNow") / capacity), Show.Bytes(Number(detail, "dataBytes")));
+        Expect(
+            ".segment-drawer .factrow", Show.FinePercent(Number(detail, "scoreNow") / capacity), Show.Bytes(Number(detail, "dataBytes")));
         foreach (var slot in slots)
         {
             Expect("main .hot-slots tr", $"{slot.GetProperty("name")}", Show.FinePercent(Number(slot, "utilisation")));

@@ -70,7 +70,7 @@ internal sealed class ModelNodes : IModelCluster, IReplicaControl, IMemberContro
                 Samples = [.. samples[plain.Node]],
                 Status = plain.Status with { Use = plain.Status.Use with { MemoryBytes = Math.Max(memory, plain.Status.Use.MemoryBytes) } },
             };
-            Assert.Equal(new IntakeAnswer(IntakeVerdict.Taken), await services.GetRequiredService<ILoadSink>().AcceptAsync(report, default));
+            Assert.Equal(new(IntakeVerdict.Taken), await services.GetRequiredService<ILoadSink>().AcceptAsync(report, default));
             Fleet.Reported(report);
         }
 

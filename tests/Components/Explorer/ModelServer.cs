@@ -42,7 +42,7 @@ internal sealed class ModelServer(int number, Exploration shape, ModelKeys keys)
             return new SlotCounters(slot, keys.Stored[slot].Count(), count, 32 * count, 100 * count);
         }
 
-        var setup = isValkey ? new NodeSetup(MigrationDialect.Export, SlotStats.Enabled) : new(MigrationDialect.None, SlotStats.Unsupported);
+        NodeSetup setup = isValkey ? new(MigrationDialect.Export, SlotStats.Enabled) : new(MigrationDialect.None, SlotStats.Unsupported);
         var lines = view.Select(line => line.Id == Id ? Line(isSelf: true, hasFailed: false) : line);
         return new NodeSnapshot(Address, now, Info(isValkey, replicas), isClusterOk, [.. lines], setup with { IoThreads = 1 })
         {

@@ -34,7 +34,8 @@ public sealed class HeatmapToMoveTests
         Chromium.SkipIfMissing();
         await using var console = await ConsoleProcess.StartAsync();
         using var rest = await RestClient.SignInAsync(console);
-        await Eventually.TrueAsync("it is up", async () => (await rest.GetAsync("/api/v1/cluster")).GetProperty("status").ValueEquals("ok"));
+        await Eventually.TrueAsync(
+            "it is up", async () => (await rest.GetAsync("/api/v1/cluster")).GetProperty("status").ValueEquals("ok"));
 
         await WalkAsync(console, rest, (await rest.GetAsync("/api/v1/nodes")).Items().First().GetProperty("address").GetString()!);
     }

@@ -98,7 +98,10 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs);
         var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
         isCancelRightDue |= isSetupDue || setup.MayCancel == false;
-        if (setup.Dialect == MigrationDialect.Export && isCancelRightDue && depth.HasFlag(PollDepth.Jobs))
+
+        // A denial keeps plans from being made, so it cannot wait for a job to be checked again.
+        var asksCancelRight = depth.HasFlag(PollDepth.Jobs) || (isSetupDue && setup.MayCancel == false);
+        if (setup.Dialect == MigrationDialect.Export && isCancelRightDue && asksCancelRight)
         {
             (setup, isCancelRightDue) = (setup with { MayCancel = await SetupProbe.MayCancelAsync(server, access.User) }, false);
         }

@@ -137,6 +137,15 @@ public sealed class LoadRecorderTests
     }
 
     [Fact]
+    public void A_key_that_is_not_UTF8_keeps_its_bytes()
+    {
+        recorder.OpenSampling(1);
+        recorder.Sample("GET"u8, new SegmentId(1), [0xff, 0], 7);
+
+        Assert.Equal([0xff, 0], Assert.Single(recorder.CloseSampling().Samples()).RawKey);
+    }
+
+    [Fact]
     public void The_query_log_keeps_the_first_commands_after_it_was_opened()
     {
         Assert.False(recorder.WantsSample);

@@ -27,6 +27,9 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
     /// <summary>A shorter deletion disappears in the noise of the probe.</summary>
     private const double LeastMeasurableMs = 50;
 
+    /// <summary>A busy host adds this to a job of any size. Charged to the keys, it would make each job smaller than the last.</summary>
+    private const double HostNoiseMs = 120;
+
     /// <param name="source">It has answered at least one poll.</param>
     public static StallRates Of(Server source, ClusterView view, ClusterRecord record)
     {
@@ -46,7 +49,7 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
     /// <summary>A server's deletion time relative to the usual one, after a job. It rises quickly and falls slowly.</summary>
     public static double Learn(double factor, MoveStall expected, double measuredMs)
     {
-        var ratio = measuredMs / expected.DeleteMs;
+        var ratio = Math.Clamp(expected.DeleteMs, measuredMs - HostNoiseMs, measuredMs) / expected.DeleteMs;
         var mayBeTheFork = ratio > 1 && measuredMs < 1.5 * expected.ForkMs;
         if (expected.DeleteMs < LeastMeasurableMs || ratio <= 0 || mayBeTheFork)
         {

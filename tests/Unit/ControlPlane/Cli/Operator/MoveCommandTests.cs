@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.Support;
@@ -78,6 +80,19 @@ public sealed class MoveCommandTests : IAsyncLifetime
             Assert.Contains(remedy, result.Error, StringComparison.Ordinal);
             Assert.Empty(await server.World.Plans.InAsync(PlanStates.Open, default));
         }
+    }
+
+    [Theory]
+    [InlineData(900, ExitCodes.Ok, PlanState.Approved)]
+    [InlineData(1100, ExitCodes.Failed, PlanState.Proposed)]
+    internal async Task A_long_stall_is_not_approved_before_its_warning_is_read(double ms, int exitCode, PlanState state)
+    {
+        var fleet = server.World.Fleet;
+        fleet.State = fleet.State with { Stalls = new Dictionary<SegmentId, MoveStall> { [new(2)] = new("n1", 9, 1, ms, 15_000) } };
+
+        var result = await RunAsync("move --segment 2 --approve");
+
+        Assert.Equal((exitCode, state), (result.ExitCode, Assert.Single(await server.World.Plans.InAsync(PlanStates.Open, default)).State));
     }
 
     private Task<CommandResult> RunAsync(string line) => new CommandRun(server).RunAsync(line.Split(' '));

@@ -118,7 +118,7 @@ public sealed class JobStallTests
         var first = Run().Start[0] with { HandedOverUnixMs = view.At.ToUnixTimeMilliseconds() };
         var done = ledger.Jobs.Single().Select(move => move.Enter(MigrationPhase.Done, 0, "") with { Job = first });
 
-        ledger = StallRules.Review(ledger, [.. done], view, (_, _) => 4 * first.Expected!.DeleteMs);
+        ledger = StallRules.Review(ledger, [.. done], view, (_, _) => 120 + (4 * first.Expected!.DeleteMs));
         view = view with { At = view.At.AddMinutes(1) };
 
         Assert.Equal(first.Keys / 2, Run().Start[0].Keys);
@@ -126,6 +126,7 @@ public sealed class JobStallTests
 
     [Theory]
     [InlineData(1, 5, 900, 1)]
+    [InlineData(20, 90, 200, 1)]
     [InlineData(300, 100, 400, 1)]
     [InlineData(1, 100, 30_000, 4)]
     [InlineData(1, 100, -20, 1)]
