@@ -77,10 +77,10 @@ public sealed class MembershipPlannerTests
 
     [Theory]
     [InlineData(0, new[] { 2, 2, 2, 2 })]
-    [InlineData(749_000_000, new[] { 1, 1, 2, 2 })]
+    [InlineData(910_000_000, new[] { 1, 1, 2, 2 })]
     public void A_drained_primarys_load_goes_to_the_idle_one_as_far_as_its_memory_reaches(long used, int[] targets)
     {
-        // The comfort zone of 1 GiB is 751.6 MB, and each segment holds 1 MB.
+        // Small moves may fill 1 GiB up to 912.7 MB, and each segment holds 1 MB.
         var cluster = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 200, Use = n => new NodeUse(0, n == 2 ? used : 0, 0, 0) };
 
         var moves = Drain(cluster.With(1, 60, 60).With(2, 1, 1).With(3, 20, 20, 15, 10)).Moves;
