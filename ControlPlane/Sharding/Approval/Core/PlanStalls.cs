@@ -14,10 +14,10 @@ internal static class PlanStalls
     public static MoveStall? Longest(Plan plan, FleetState state) => plan.Moves.Where(move => state.Stalls.ContainsKey(move.Segment))
         .GroupBy(move => (move.From, move.To), move => state.Stalls[move.Segment]).Select(WorstJob).MaxBy(stall => stall.LongestMs);
 
-    /// <summary>The shortest time that the spacing of jobs allows.</summary>
+    /// <summary>The shortest time that the spacing of jobs allows. Nothing waits for the rest after a source's last move.</summary>
     public static double Seconds(Plan plan, FleetState state) => plan.Moves.GroupBy(move => move.From)
-        .Select(moves => moves.Sum(move => state.Stalls.GetValueOrDefault(move.Segment) is { } stall ? SpacingMs(stall) : 0) / 1000)
-        .DefaultIfEmpty().Max();
+        .Select(moves => moves.SkipLast(1).Sum(move => state.Stalls.GetValueOrDefault(move.Segment) is { } stall ? SpacingMs(stall) : 0))
+        .DefaultIfEmpty().Max() / 1000;
 
     public static IEnumerable<string> Warnings(MoveStall? stall) => stall is { NeedsPerson: true }
         ? [$"{stall.Describe()}, and answer no client meanwhile. Approve this plan only if its clients can wait that long."] : [];
