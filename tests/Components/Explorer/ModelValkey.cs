@@ -8,7 +8,6 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.KeyGroups;
-using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;

@@ -125,7 +125,7 @@ internal static class PlanPreconditionCheck
             var coming = plan.Moves.Where(m => !begun.Contains(m.Number) && board.Map.Find(m.To)?.Replicas.Contains(member.Member.Id) == true).Sum(m => m.Bytes);
             if (coming > 0 && coming > score.MemoryHeadroomBytes)
             {
-                yield return $"{member.Member.Name} has {Words.Bytes((long)Math.Max(0, score.MemoryHeadroomBytes))} of memory left in its comfort zone, but the plan adds {Words.Bytes(coming)}";
+                yield return $"{member.Member.Name} has {Words.Bytes((long)Math.Max(0, score.MemoryHeadroomBytes))} of memory left for moves, but the plan adds {Words.Bytes(coming)}";
             }
         }
     }

@@ -86,7 +86,7 @@ internal static class ReplacementSearch
             : input.Draining.Contains(member.Member.Id) ? $"{name} is draining"
             : constraints.WhyExcluded(member.Member.Id) is { } excluded ? $"{name} {excluded}"
             : left < input.BytesOf(shard.Id)
-                ? $"{name} has {Words.Bytes((long)Math.Max(0, left.Value))} of memory left in its comfort zone{(coming > 0 ? " after its planned replicas" : "")}, but {shard.Id} needs {Words.Bytes(input.BytesOf(shard.Id))}"
+                ? $"{name} has {Words.Bytes((long)Math.Max(0, left.Value))} of memory left for moves{(coming > 0 ? " after its planned replicas" : "")}, but {shard.Id} needs {Words.Bytes(input.BytesOf(shard.Id))}"
             : null;
     }
 

@@ -236,7 +236,7 @@ internal sealed class PlacementRules
 
             if (needed > Math.Max(0, free) || (free < 0 && !ChangesMembers))
             {
-                return $"{model.Members[node].Member.Name} has {Words.Bytes((long)Math.Max(0, free))} of memory left in its comfort zone, "
+                return $"{model.Members[node].Member.Name} has {Words.Bytes((long)Math.Max(0, free))} of memory left for moves, "
                     + $"but the segment needs {Words.Bytes(needed)}";
             }
         }

@@ -156,7 +156,7 @@ internal sealed class ManualRules(ManualFacts facts)
                 && needed > free)
             {
                 var evict = node.Evicts && input.LeadersStay ? "let it evict more with --allow-eviction, " : "";
-                return $"{node.Member.Name} has {Words.Bytes((long)Math.Max(0, free))} of memory left in its comfort zone, and the move "
+                return $"{node.Member.Name} has {Words.Bytes((long)Math.Max(0, free))} of memory left for moves, and the move "
                     + $"needs {Words.Bytes(needed)}. Raise its memory limit, {evict}move less, or choose another target.";
             }
         }

@@ -246,7 +246,7 @@ public sealed class PlannerTests
     public void What_is_on_its_way_needs_its_memory_too()
     {
         // n2 has room for 1.6 MB; segment 3 brings 1 MB.
-        var input = new ClusterCase { Use = n => new NodeUse(0, n == 2 ? 750_000_000 : 0, 0, 0), Bytes = [1_000_000, 1_000_000, 1, 1_000_000] }.With(1, 60, 60).With(2, 10).With(1, 1).Plan();
+        var input = new ClusterCase { Use = n => new NodeUse(0, n == 2 ? 911_060_000 : 0, 0, 0), Bytes = [1_000_000, 1_000_000, 1, 1_000_000] }.With(1, 60, 60).With(2, 10).With(1, 1).Plan();
         var coming = new MoveUnderWay(new SegmentId(3), ClusterCase.Shard(1), ClusterCase.Shard(2));
 
         Assert.Single(Run(input).Plan!.Moves);
@@ -309,7 +309,7 @@ public sealed class PlannerTests
         ClusterCase Case() => new ClusterCase { Nodes = 3, Shards = 3, Dead = [2] }.With(1, 60, 60).With(2, 10).With(3, 10);
         var pinned = Case().Plan() with { Pinned = new HashSet<SegmentId> { new(0) } };
         var excluded = Case().Plan() with { Excluded = new HashSet<NodeId> { ClusterCase.Node(3) } };
-        var full = new ClusterCase { Use = n => new NodeUse(0, n == 2 ? 750_000_000 : 0, 0, 0), Bytes = [2_000_000, 2_000_000, 1] }.With(1, 60, 60).With(2, 10).Plan();
+        var full = new ClusterCase { Use = n => new NodeUse(0, n == 2 ? 911_060_000 : 0, 0, 0), Bytes = [2_000_000, 2_000_000, 1] }.With(1, 60, 60).With(2, 10).Plan();
 
         var move = Assert.Single(Run(pinned).Plan!.Moves);
         Assert.Equal((new SegmentId(1), ClusterCase.Shard(3)), (move.Segment, move.To));
