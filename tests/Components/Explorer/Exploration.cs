@@ -1,6 +1,5 @@
 using CsCheck;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Components.Explorer;
 
