@@ -57,7 +57,7 @@ internal sealed record MoveProposal(
     string? Id, string Detail, ShardId To, string Node, IReadOnlyList<int> Segments, string Slots, string OtherSlots, long Bytes,
     IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<string> Warnings)
 {
-    /// <summary>The longest time for which a Valkey or Redis source is expected to answer nobody, in ms; null if unknown.</summary>
+    /// <summary>The longest time for which a Valkey or Redis source is expected to stall, in ms; null if unknown.</summary>
     public double? ExpectedStallMs { get; init; }
 }
 

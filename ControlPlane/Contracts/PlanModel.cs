@@ -49,7 +49,7 @@ internal sealed record PlanSummary(
     /// <summary>What the planner found, the main one first, one for each cause. The reason is written from them.</summary>
     public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
 
-    /// <summary>The longest time for which a Valkey or Redis source is expected to answer nobody, in ms; null if unknown.</summary>
+    /// <summary>The longest time for which a Valkey or Redis source is expected to stall, in ms; null if unknown.</summary>
     public double? ExpectedStallMs { get; init; }
 
     /// <summary>The stall or failover with which one of its moves paused rebalancing; otherwise null.</summary>

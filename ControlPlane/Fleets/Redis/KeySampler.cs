@@ -40,6 +40,9 @@ internal sealed class KeySampler(ClusterClient client, KeyGroupCache groups, Slo
     public Func<SlotCounters, long> SizesOf(Server server) =>
         sizes.For(server.Now!.Info, server.Line.IsPrimary ? server.Now.Counters ?? [] : [], slowLogs.KeysOf(server));
 
+    /// <summary>The bytes of a primary that samples account for.</summary>
+    public long SampledBytesOf(Server primary) => sizes.SampledBytes(primary.Line.Slots.Slots);
+
     /// <summary>Returns why the server refused, or null.</summary>
     private async Task<string?> TrySampleAsync(Server primary, DateTimeOffset now)
     {

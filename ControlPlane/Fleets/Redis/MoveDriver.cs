@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
 internal sealed class MoveDriver(
-    RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, Prober prober, RedisOptions options,
+    RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, Prober prober, KeySampler keys, RedisOptions options,
     TimeProvider time, LeaseTerm? term = null)
 {
     private readonly MoveMeter meter = new(client, time);
@@ -34,6 +34,7 @@ internal sealed class MoveDriver(
             var next = new JobScheduler(ledger, view, fleet.Policy, measured, Estimate)
             {
                 TrendOf = TrendOf,
+                SampledBytesOf = keys.SampledBytesOf,
                 RoundTripOf = server => prober.Since(server.Id, view.At - RoundTrips.Kept)?.MeanMs,
             }.Run();
             return (next.Ledger, next);

@@ -134,6 +134,10 @@ internal sealed class SlotSizes
         return slot => (long)((factor * estimate(slot)) + added.GetValueOrDefault(slot.Slot));
     }
 
+    /// <summary>The bytes that the samples of these slots account for. A slot without a sample adds nothing.</summary>
+    public long SampledBytes(IEnumerable<int> slots) =>
+        (long)slots.Sum(slot => samples[slot] is { BytesPerKey: { } perKey } sample ? (sample.Keys * perKey) + sample.OutlierBytes : 0);
+
     private static long Dataset(ServerInfo info) => info.Number("used_memory_dataset");
 
     private static double Floor(ServerInfo info) => (KeyShare * Dataset(info)) - BaseBytes;

@@ -42,6 +42,9 @@ internal sealed class JobScheduler(
     /// <summary>A server's mean round trip in the last minute, in ms.</summary>
     public Func<Server, double?> RoundTripOf { get; init; } = static _ => null;
 
+    /// <summary>The bytes of a primary that samples account for. The rest of its estimates are averages, and can hide a big key.</summary>
+    public Func<Server, long> SampledBytesOf { get; init; } = static _ => 0;
+
     public Schedule Run()
     {
         var running = next.Jobs.ToList();
@@ -129,7 +132,7 @@ internal sealed class JobScheduler(
             return "The copy rate limit delays the next job.";
         }
 
-        return next.Moves.Values.Any(IsRecovering) ? "The source rests after the stall of its last job." : null;
+        return next.Moves.Values.Any(IsRecovering) ? "The next job is delayed to limit the source's stall time." : null;
     }
 
     private void Block(IEnumerable<SlotMove> moves, Obstacle obstacle) => next = next.With(moves.Select(move =>
@@ -144,8 +147,9 @@ internal sealed class JobScheduler(
     {
         var mostBytes = JobSeconds * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
         var estimated = view.Map.Owners.Select((owner, i) => owner == source.Id ? estimate(new SegmentId((ushort)i)) : 0).Sum();
+        var sampled = Math.Min(estimated, SampledBytesOf(source.Primary));
         bool IsRoomy(long bytes) =>
-            MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AtMost(source.Primary, bytes, estimated), false, 0)) is null;
+            MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AtMost(source.Primary, bytes, sampled), false, 0)) is null;
 
         var weigh = !IsRoomy(estimate(queued[0].Segment));
         var measured = queued.Where(m =>

@@ -15,14 +15,14 @@ internal static class MemoryRoom
     /// <summary>A running job is cancelled at this ratio, which clients' writes can reach meanwhile.</summary>
     private const double CancelAt = 0.95;
 
-    /// <summary>The samples are scaled up to the dataset by at most a quarter, so this share of their sum was seen.</summary>
+    /// <summary>Samples can be old or too high, so only this share of their sum counts.</summary>
     private const double SampledShare = 0.8;
 
     /// <summary>With less room to spare, a copy could fill the target between two polls.</summary>
     private const long LeastSpareBytes = 256 << 20;
 
     /// <summary>What slots can hold without being weighed: twice their estimate, and all data that the samples do not explain.</summary>
-    /// <param name="ofAllSlots">The estimate for all of the source's slots.</param>
+    /// <param name="ofAllSlots">The bytes that the samples of all of the source's slots account for.</param>
     public static long AtMost(Server source, long estimate, long ofAllSlots)
     {
         var info = source.Now!.Info;

@@ -21,7 +21,7 @@ internal static class StallRules
     public static IEnumerable<Objection?> Accepted(SlotsCase slots) =>
     [
         Objection.If(slots.Stall is { NeedsPerson: true } stall && stall.LongestMs > slots.AcceptedStallMs, slots.Source.Primary, () =>
-            $"{slots.Stall!.Describe()}, and nobody has approved a stall that long. Make a new plan, and approve it by hand."),
+            $"{slots.Stall!.Describe()}, which is longer than approved. Create a new plan, and approve it manually."),
     ];
 
     /// <summary>Records the stall of a job that has handed over, learns from it when the job ends, and halts after harm.</summary>

@@ -18,6 +18,7 @@ public sealed class JobStallTests
     private NodeSetup setup = new(MigrationDialect.Export, SlotStats.Enabled) { IoThreads = 1, NodeTimeoutMs = 15_000, FreesLazily = true };
     private (string Source, string Target) info = (Source, "");
     private long segmentBytes = 4_400_000;
+    private long sampledBytes = 2_250_000_000;
     private double acceptedMs;
     private ClusterView view = null!;
     private Ledger ledger = null!;
@@ -48,9 +49,9 @@ public sealed class JobStallTests
 
     [Theory]
     [InlineData(660_000, 15_000, 0, "Copying")]
-    [InlineData(670_000, 15_000, 0, "nobody has approved")]
+    [InlineData(670_000, 15_000, 0, "longer than approved")]
     [InlineData(2_400_000, 15_000, 3700, "Copying")]
-    [InlineData(2_400_000, 15_000, 3500, "nobody has approved")]
+    [InlineData(2_400_000, 15_000, 3500, "longer than approved")]
     [InlineData(2_600_000, 15_000, 9000, "Raise it to at least 16000")]
     [InlineData(900_000, null, 9000, "cluster-node-timeout of 5.0 s")]
     [InlineData(200_000, 1000, 0, "300 ms to delete 200,000 keys")]
@@ -112,6 +113,16 @@ public sealed class JobStallTests
     }
 
     [Fact]
+    public void Sizes_that_are_only_averages_spare_no_weighing()
+    {
+        (info.Target, sampledBytes) = ($"{Source} maxmemory:4200000000", 0);
+        Queue(300_000);
+        sizes.Clear();
+
+        Assert.True(Assert.Single(Run().Measure).Weigh);
+    }
+
+    [Fact]
     public void A_slow_server_gets_smaller_jobs()
     {
         Queue([.. Enumerable.Repeat(9900L, 30)]);
@@ -148,7 +159,7 @@ public sealed class JobStallTests
 
     private Schedule Run()
     {
-        var schedule = new JobScheduler(ledger, view, Policy, sizes, _ => segmentBytes).Run();
+        var schedule = new JobScheduler(ledger, view, Policy, sizes, _ => segmentBytes) { SampledBytesOf = _ => sampledBytes }.Run();
         ledger = schedule.Ledger;
         return schedule;
     }
