@@ -53,6 +53,13 @@ internal sealed class GroupRows
     /// <summary>Last entry; FirstKept - 1 where there is none.</summary>
     public ulong Last => Rows.Count == 0 ? FirstKept - 1 : Rows[^1].Last;
 
+    /// <summary>The row that holds an entry, and those behind it.</summary>
+    public IEnumerable<LogRow> From(ulong index)
+    {
+        var found = Rows.BinarySearch(new LogRow { Last = index }, Comparer<LogRow>.Create(static (a, b) => a.Last.CompareTo(b.Last)));
+        return Rows.Skip(found < 0 ? ~found : found);
+    }
+
     /// <summary>Where the log begins.</summary>
     public void StartAt(ulong firstKept, ulong termBefore) => (FirstKept, TermBefore) = (firstKept, termBefore);
 

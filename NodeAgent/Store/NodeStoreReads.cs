@@ -9,7 +9,8 @@ namespace ShardConsole.NodeAgent.Store;
 internal sealed partial class NodeStore
 {
     /// <summary>Reads and checks everything of a group but the chunks; an unknown group is empty. Where a damage quarantines, the image's log must not be used.</summary>
-    public GroupImage LoadGroup(GroupId group)
+    /// <param name="releaseCommitted">Committed entries are checked but not held, so the caller gets them from <see cref="ReadLog"/>.</param>
+    public GroupImage LoadGroup(GroupId group, bool releaseCommitted = false)
     {
         lock (gate)
         {
@@ -21,7 +22,7 @@ internal sealed partial class NodeStore
             var known = damages.Count;
             if (!ReadSafely_NeedsLock(() =>
             {
-                log = LoadLog_NeedsLock(group.Value, found);
+                log = LoadLog_NeedsLock(group.Value, releaseCommitted, found);
                 record = LoadRecord_NeedsLock(group, found);
                 LoadHeaders_NeedsLock(group, headers, found);
             }))
@@ -50,7 +51,7 @@ internal sealed partial class NodeStore
             }
 
             var bytes = 0L;
-            foreach (var row in log.Rows.Where(r => r.Last >= from && r.First < to))
+            foreach (var row in log.From(from).TakeWhile(r => r.First < to))
             {
                 if (ReadLogRow_NeedsLock(group.Value, row, out _, out var entries) is { } complaint)
                 {
@@ -75,7 +76,7 @@ internal sealed partial class NodeStore
         }
     }
 
-    private GroupLog LoadLog_NeedsLock(ushort group, List<StoreDamage> found)
+    private GroupLog LoadLog_NeedsLock(ushort group, bool releaseCommitted, List<StoreDamage> found)
     {
         var id = new GroupId(group);
         var mark = SnapshotMark.None;
@@ -95,6 +96,12 @@ internal sealed partial class NodeStore
             {
                 found.Add(LogDamage(group, rows.Rows[i], complaint));
                 return log;
+            }
+
+            if (releaseCommitted)
+            {
+                // The next row may replace the end of this one.
+                log.Release(Math.Min(rows.HardState.Commit, rows.Rows[i].Last), 0);
             }
         }
 

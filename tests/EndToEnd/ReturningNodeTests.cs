@@ -59,6 +59,28 @@ public sealed class ReturningNodeTests
     }
 
     [Fact]
+    public async Task A_log_that_is_larger_than_the_heap_is_replayed()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, shardsPerNode: 16);
+        var (node, value) = (cluster.Nodes[0], new string('v', 30_000));
+        using (var writer = await RespConnection.OpenAsync(node.ClientPort))
+        {
+            for (var i = 0; i < 3000; i++)
+            {
+                Assert.Equal("OK", (await writer.ExecuteAsync("SET", $"key-{i}", value)).Text);
+            }
+        }
+
+        await node.KillAsync();
+        node.Variables["DOTNET_GCHeapHardLimit"] = $"{64 << 20:x}";
+        node.Start();
+
+        await cluster.WaitUntilServingAsync();
+        using var reader = await RespConnection.OpenAsync(node.ClientPort);
+        Assert.Equal("3000", (await reader.ExecuteAsync("DBSIZE")).Text);
+    }
+
+    [Fact]
     public async Task A_cluster_is_recovered_from_one_of_three_nodes_fences_the_other_two_and_grows_back()
     {
         await using var cluster = await TestCluster.StartAsync(3);

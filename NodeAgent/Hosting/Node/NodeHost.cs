@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
@@ -38,7 +39,6 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     private volatile Genesis? genesis;
     private volatile MetaReplica? meta;
     private volatile IReadOnlyList<ShardReplica> shards = [];
-    private bool replayed;
 
     /// <param name="isOld">The data folder is known to be older than the node's last run.</param>
     public NodeHost(
@@ -120,7 +120,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         {
             WasRestarted = true;
             StartGroups(known, fresh: false);
-            Loop.Ticked += FreeReplayedLogs;
+            Replay();
         }
 
         writer.Start(Loop.Persisted);
@@ -136,19 +136,21 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         stalls.Start();
     }
 
-    /// <summary>
-    /// Collects once, a tick after the last committed entry was applied. The logs that were read for that can be as large as the data,
-    /// and an idle node would keep their memory.
-    /// </summary>
-    private void FreeReplayedLogs(long now)
+    // No peer or client hears from the node meanwhile, so it can neither be elected nor be handed a shard that it cannot serve yet.
+    private void Replay()
     {
-        if (replayed)
+        try
         {
-            Loop.Ticked -= FreeReplayedLogs;
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            foreach (var shard in shards)
+            {
+                opener.Replay(shard);
+            }
         }
-
-        replayed = Loop.Groups.All(group => group.BacklogBytes == 0);
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // An entry that cannot be applied stops the loop, as it does in a running node.
+            Loop.Post(() => ExceptionDispatchInfo.Throw(e));
+        }
     }
 
     /// <summary>Takes over a genesis: persists it with the first state of all groups of this node, then starts them. Does nothing where there is one.</summary>

@@ -3,12 +3,19 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
-/// <summary>Keeps leadership off disks that are full, stalled or hung. It runs on the Raft loop's thread.</summary>
+/// <summary>
+/// Keeps leadership off disks that are full, stalled or hung, and from going to a node that has yet to apply what it has stored. It runs
+/// on the Raft loop's thread.
+/// </summary>
 /// <param name="probeDisk">Writes and syncs a few bytes. It is called on the writer's thread.</param>
 /// <param name="warnPeers">Makes each peer call <see cref="PeerDisks.Warn"/>.</param>
 internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action probeDisk, Action warnPeers)
 {
     private const int WarningPeriodMs = 500;
+
+    /// <summary>Applying this much takes some tens of milliseconds, for which a new leader would serve no client.</summary>
+    private const long MaxBacklogBytes = 4 << 20;
+
     private readonly DiskWatch watch = new(services.Options.TickMs);
     private long nextWarning;
 
@@ -17,7 +24,8 @@ internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action pr
         var writer = services.Writer;
         watch.Tick(new DiskWrite(loop.Batches, loop.IsWriting && !writer.IsDiskFull, writer.PendingBytes));
         services.Disk = watch.State;
-        if (watch.State == DiskState.Healthy && !writer.IsDiskFull)
+        var isImpaired = watch.State != DiskState.Healthy || writer.IsDiskFull;
+        if (!isImpaired && loop.Groups.Sum(static group => group.BacklogBytes) <= MaxBacklogBytes)
         {
             return;
         }
@@ -26,7 +34,7 @@ internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action pr
         {
             nextWarning = now + WarningPeriodMs;
             warnPeers();
-            if (!loop.IsWriting)
+            if (isImpaired && !loop.IsWriting)
             {
                 loop.Write(new StoreStep(0, _ => probeDisk(), static () => { }));
             }
@@ -53,7 +61,7 @@ internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action pr
     }
 }
 
-/// <summary>The peers that have lately reported a slow or full disk. Only for the Raft loop's thread.</summary>
+/// <summary>The peers that have lately reported a slow or full disk, or a backlog. Only for the Raft loop's thread.</summary>
 internal sealed class PeerDisks
 {
     private const int ValidMs = 2000;

@@ -37,7 +37,7 @@ internal sealed class GroupOpener(NodeStore store, RaftLoop loop, ShardServices 
     /// <summary>Opens a group as the store has it: one of which nothing is held begins with an empty log, knows no voter and never campaigns. Null, and the reason, where it is damaged.</summary>
     public GroupReplica? Open(Genesis genesis, GroupId group, ulong votesFrom, List<string> problems)
     {
-        var image = store.LoadGroup(group);
+        var image = store.LoadGroup(group, releaseCommitted: group != GroupId.Meta);
         if (image.Damages.Count > 0)
         {
             problems.Add($"{group}: {image.Damages[0].Message}");
@@ -53,6 +53,33 @@ internal sealed class GroupOpener(NodeStore store, RaftLoop loop, ShardServices 
             problems.Add($"{group}: {e.Message}");
             return null;
         }
+    }
+
+    /// <summary>
+    /// Applies a shard's committed entries, a page at a time, before it joins the loop: its log can be as large as its data.
+    /// </summary>
+    public void Replay(ShardReplica replica)
+    {
+        var (log, core) = (replica.Log, replica.Core);
+        while (core.Applied < core.Commit)
+        {
+            var page = store.ReadLog(replica.Id, core.Applied + 1, core.Commit + 1, services.Options.LogReadBytes);
+            if (page.Count == 0)
+            {
+                throw new InvalidDataException($"The log of group {replica.Id} lacks the committed entry {core.Applied + 1}.");
+            }
+
+            log.Lend(page);
+            while (core.Applied < page[^1].Index)
+            {
+                var ready = core.TakeReady();
+                replica.Persisted(ready);
+                replica.ApplyAll(ready.Committed);
+                core.Advance(ready);
+            }
+        }
+
+        log.Lend([]);
     }
 
     private IEnumerable<(GroupId Group, IEnumerable<NodeId> Voters)> Hosted(Genesis genesis)

@@ -17,6 +17,9 @@ internal sealed class SnapshotOptions
     /// <summary>Transfers that one node sends at once; more wait for Raft's next try.</summary>
     public int MaxTransfers { get; set; } = Probe.Threshold(4, least: 1);
 
+    /// <summary>A receiver takes snapshots of more bytes than this one at a time.</summary>
+    public long SmallBytes { get; set; } = 4 << 20;
+
     /// <summary>Bytes of one snapshot that a receiver holds in memory until it is complete. A shard that is larger gets no new replica: a node allows half of its memory, where that is more.</summary>
     public long MaxStagedBytes { get; set; } = 4L << 30;
 }

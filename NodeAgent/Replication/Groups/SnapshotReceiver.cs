@@ -11,6 +11,9 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
 {
     private readonly Dictionary<GroupId, Incoming> incoming = [];
 
+    // The one transfer that may exceed SmallBytes, and when it last sent a piece.
+    private (GroupReplica Group, Incoming Transfer, long HeardAt)? large;
+
     /// <summary>Snapshots received completely.</summary>
     public long Received { get; private set; }
 
@@ -28,7 +31,7 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
             known = true;
         }
 
-        if (known && piece.Number > transfer!.Next)
+        if (known && (piece.Number > transfer!.Next || (piece.Number == transfer.Next && !TryTakeTurn(group, transfer, now))))
         {
             return;
         }
@@ -48,6 +51,30 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
 
     /// <summary>The group is closed here: what has come for it is dropped.</summary>
     public void Forget(GroupId group) => incoming.Remove(group);
+
+    // A snapshot takes twice its size beside the replica's old data. A node that returns after long needs one for every shard, and
+    // could not hold them all. A piece that is left unanswered is repeated by its sender.
+    private bool TryTakeTurn(GroupReplica group, Incoming transfer, long now)
+    {
+        if (transfer.Bytes <= options.SmallBytes)
+        {
+            return true;
+        }
+
+        if (large is { } other && other.Transfer != transfer && incoming.GetValueOrDefault(other.Group.Id) == other.Transfer)
+        {
+            var isUnfinished = other.Transfer.Parts.Count > 0;
+            if (other.Group.Core.IsInstallingSnapshot || (isUnfinished && now - other.HeardAt < options.StallMs))
+            {
+                return false;
+            }
+
+            _ = isUnfinished && incoming.Remove(other.Group.Id);
+        }
+
+        large = (group, transfer, now);
+        return true;
+    }
 
     private bool Take(GroupReplica group, Incoming transfer, in SnapshotPiece piece, long now)
     {

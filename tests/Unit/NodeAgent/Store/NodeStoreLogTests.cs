@@ -260,6 +260,27 @@ public sealed class NodeStoreLogTests : IDisposable
         Assert.Equal((7UL, 6UL, 0), (log.FirstIndex, log.LastIndex, again.Damages.Count));
     }
 
+    [Fact]
+    public void A_log_opens_without_holding_its_committed_entries_even_where_rows_overlap()
+    {
+        using (var store = folder.Open())
+        {
+            MustCommit(store, b => b.Append(Group, Entries(1, 6, 1)));
+            MustCommit(store, b =>
+            {
+                b.Append(Group, Entries(4, 9, 2));
+                b.SetHardState(Group, new HardState(2, 9, 7));
+            });
+        }
+
+        using var again = folder.Open();
+        var image = again.LoadGroup(Group, releaseCommitted: true);
+
+        Assert.Empty(image.Damages);
+        Assert.Equal((1UL, 8UL, 2UL), (image.Log.FirstIndex, image.Log.FirstInMemory, image.Log.TermOf(4)!.Value));
+        Assert.Equal([1UL, 2, 2, 2, 2], again.ReadLog(Group, 3, 8, 1 << 20).Select(entry => entry.Term));
+    }
+
     [Theory]
     [InlineData(1, 256 << 20)]
     [InlineData(2, 256 << 20, Traits = ["Tier", "Slow"])]

@@ -77,6 +77,23 @@ public sealed class SnapshotTransferTests : IDisposable
         Assert.Equal(1, receiver.Received);
     }
 
+    [Theory]
+    [InlineData(5, 0, 1)]
+    [InlineData(6, 0, 0)]
+    [InlineData(6, 20_000, 1)]
+    public void A_large_snapshot_waits_for_another_unless_that_has_stalled(int bytes, long now, int received)
+    {
+        var receiver = new SnapshotReceiver(hub, new SnapshotOptions { SmallBytes = 5 });
+        var other = LoopGroup.Of(2, new RaftLoopOptions(), 1, 2, 3);
+        Receive(receiver, 9, new SentPiece(0, SnapshotPieceKind.Segment, default, 7, new byte[6]));
+        Receive(receiver, 9, new SentPiece(1, SnapshotPieceKind.Chunk, default, 0, new byte[6]));
+
+        receiver.Receive(Sender, other, new SnapshotPiece(8, 0, other.Id, SnapshotPieceKind.Segment, default, 7, new byte[bytes]), now);
+        receiver.Receive(Sender, other, new SnapshotPiece(8, 1, other.Id, SnapshotPieceKind.End, default, 0, End()), now);
+
+        Assert.Equal(received, receiver.Received);
+    }
+
     [Fact]
     public void A_copy_that_is_too_large_for_this_node_is_refused_and_the_operator_hears_what_to_do()
     {
