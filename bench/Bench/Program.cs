@@ -6,6 +6,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     FirstLoopBench.Create(),
     PeakBench.Create(),
     OrdinaryBench.Create(),
+    ShardConsole.Bench.RealSize.RealSizeBench.Create(),
     ScaleBench.Create(),
     TruthBench.Create(),
     WatchBench.Create(),
