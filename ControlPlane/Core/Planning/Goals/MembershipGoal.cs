@@ -28,9 +28,8 @@ internal sealed class MembershipGoal
 
     // The objective's cost of one average shard, by which its gains become comparable with the squared shares of bytes and slots.
     private readonly double loadUnit;
-    private readonly (double Bytes, double Slots)[] segmentShares;
-    private readonly (double Bytes, double Slots)[] shardShares;
-    private readonly double[] heat;
+    private readonly double[] loadShares, byteShares, slotShares, heat;
+    private Evenness evenness;
 
     /// <param name="slots">The number of slots in each segment.</param>
     public MembershipGoal(LocalSearch search, IReadOnlyList<int> slots)
@@ -45,13 +44,11 @@ internal sealed class MembershipGoal
         var load = Math.Max(total / shards, MinLoadShare * input.Scores.ThresholdMillicores);
         var (bytes, slotCount) = (Math.Max(input.SegmentBytes.Sum() / (double)shards, MinBytes), slots.Sum() / (double)shards);
         loadUnit = model.Subjects is [var any, ..] ? unlimited.CostOf(any, [.. Enumerable.Repeat(load, steps)]).Planned : 1;
-        segmentShares = [.. slots.Select((count, s) => (input.SegmentBytes[s] / bytes, count / slotCount))];
-        shardShares =
-        [
-            .. Enumerable.Range(0, model.ShardCount).Select(search.Current.SegmentsOf)
-                .Select(own => (own.Sum(s => segmentShares[s].Bytes), own.Sum(s => segmentShares[s].Slots))),
-        ];
-        heat = [.. segmentShares.Select((share, s) => Math.Max(share.Bytes, input.Scores.Segments[s].Peak / load))];
+        loadShares = [.. slots.Select((_, s) => input.Scores.Segments[s].Peak / load)];
+        byteShares = [.. slots.Select((_, s) => input.SegmentBytes[s] / bytes)];
+        slotShares = [.. slots.Select(count => count / slotCount)];
+        heat = [.. byteShares.Zip(loadShares, Math.Max)];
+        evenness = OfAll();
     }
 
     /// <summary>The reason why the first segment that was to move stays; null if there is none.</summary>
@@ -97,6 +94,18 @@ internal sealed class MembershipGoal
         // Only a group that no target can take whole is offered in parts.
         var splittable = hot.Where(segment => groups[segment].Length > 1 && !FitsAnywhere(groups[segment], targets)).ToHashSet();
         int[] UnitOf(int segment) => splittable.Contains(segment) ? [segment] : Array.FindAll(groups[segment], search.MayMove);
+
+        // A few hot segments would fill a target's share of the load, and leave it nearly empty when they cool down. So it takes its
+        // share of the cold ones first. A scale-out is made for the load, and copies no more than that needs.
+        if (hot.Count > 0 && !mayOverload)
+        {
+            evenness = Without([.. hot]);
+            while (TakeBest(Candidates(cold.SelectMany(Next).Select(UnitOf), targets), objective, 1e-9))
+            {
+            }
+
+            evenness = OfAll();
+        }
 
         while (TakeBest(Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(UnitOf), targets), objective, 1e-9))
         {
@@ -167,7 +176,7 @@ internal sealed class MembershipGoal
             {
                 refusal ??= moves.Length == search.Rules.UnitOf(moves[0].Item).Count ? $"segment {moves[0].Item} stays: {why}" : null;
             }
-            else if (search.Try(moves, objective) is { Harm: null } effect && (effect.Gain / loadUnit) + ShareGain(moves) is var gain
+            else if (search.Try(moves, objective) is { Harm: null } effect && evenness.GainOf(moves, effect.Gain) is var gain
                 && gain > best.Gain)
             {
                 best = (moves, gain);
@@ -181,22 +190,21 @@ internal sealed class MembershipGoal
         }
 
         search.Take(best.Moves);
-        Array.ForEach(best.Moves, move => Shift(move));
+        Array.ForEach(best.Moves, move => Array.ForEach(evenness.Shares, shares => shares.Apply(move)));
         return true;
     }
 
-    private double ShareGain(Change[] moves)
-    {
-        var gain = moves.Sum(Shift);
-        Array.ForEach(moves, move => Shift(move.Reversed));
-        return gain;
-    }
+    private Evenness OfAll() => new(1 / loadUnit, [SharesOf(byteShares, ByteWeight, []), SharesOf(slotShares, SlotWeight, [])]);
 
-    // Applies a move to the shares of bytes and slots, and returns the fall of the sum of their squares.
-    private double Shift(Change move)
+    private Evenness Without(HashSet<int> hot) =>
+        new(0, [SharesOf(loadShares, 1, hot), SharesOf(byteShares, ByteWeight, hot), SharesOf(slotShares, SlotWeight, hot)]);
+
+    private ShardShares SharesOf(double[] shares, double weight, HashSet<int> without) => new(
+        search.Current, search.Model.ShardCount,
+        [.. shares.Select((share, segment) => without.Contains(segment) || double.IsNaN(share) ? 0 : share)], weight);
+
+    private sealed record Evenness(double ObjectiveWeight, ShardShares[] Shares)
     {
-        var ((bytes, slots), from, to) = (segmentShares[move.Item], shardShares[move.From], shardShares[move.To]);
-        (shardShares[move.From], shardShares[move.To]) = ((from.Bytes - bytes, from.Slots - slots), (to.Bytes + bytes, to.Slots + slots));
-        return 2 * ((ByteWeight * bytes * (from.Bytes - to.Bytes - bytes)) + (SlotWeight * slots * (from.Slots - to.Slots - slots)));
+        public double GainOf(Change[] moves, double objectiveGain) => (ObjectiveWeight * objectiveGain) + Shares.Sum(s => s.GainOf(moves));
     }
 }
