@@ -13,6 +13,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Queries;
@@ -43,6 +44,8 @@ internal static class FleetRegistration
         else if (options.IsRedis)
         {
             services.AddSingleton<Func<SettingsValues>>(provider => () => provider.GetRequiredService<SettingsStore>().Now.Values)
+                .AddSingleton<SegmentUseReader>()
+                .AddSingleton<SegmentUseSource>(provider => provider.GetRequiredService<SegmentUseReader>().ReadAsync)
                 .AddRedisFleet(redis, options);
         }
         else

@@ -70,6 +70,13 @@ internal sealed record FleetState(
     /// <summary>What moving each segment would cost its source. Empty for our nodes; a segment of unknown size is missing.</summary>
     public IReadOnlyDictionary<SegmentId, MoveStall> Stalls { get; init; } = ImmutableDictionary<SegmentId, MoveStall>.Empty;
 
+    /// <summary>Why the engine's checks would refuse to move a segment to a shard.</summary>
+    public IReadOnlyDictionary<(SegmentId Segment, ShardId To), string> RefusedTargets { get; init; } =
+        ImmutableDictionary<(SegmentId, ShardId), string>.Empty;
+
+    /// <summary>The bytes per second at which each Valkey or Redis primary is expected to copy.</summary>
+    public IReadOnlyDictionary<ShardId, double> CopyRates { get; init; } = ImmutableDictionary<ShardId, double>.Empty;
+
     /// <summary>Set only while the meta group's leader cannot be reached.</summary>
     public MigrationGossip? MigrationGossip { get; init; }
 

@@ -92,6 +92,10 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>What moving each segment would cost its source. Empty for our nodes; a segment of unknown size is missing.</summary>
     public IReadOnlyDictionary<SegmentId, MoveStall> Stalls { get; init; } = ImmutableDictionary<SegmentId, MoveStall>.Empty;
 
+    /// <summary>Why the engine's checks would refuse to move a segment to a shard.</summary>
+    public IReadOnlyDictionary<(SegmentId Segment, ShardId To), string> RefusedTargets { get; init; } =
+        ImmutableDictionary<(SegmentId, ShardId), string>.Empty;
+
     /// <summary>The plan is for a policy to approve, so it moves nothing whose stall needs a person.</summary>
     public bool IsUnattended { get; init; }
 

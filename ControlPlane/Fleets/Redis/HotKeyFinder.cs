@@ -15,7 +15,13 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, IntakeOptions options, TimeProvider time)
 {
     /// <summary>The keys that one search of a server may ask about. Each costs it a few microseconds.</summary>
-    private const int MostKeys = 5000;
+    private const int MostKeys = 50_000;
+
+    /// <summary>Polls share the connection, so no more requests than this are ahead of one.</summary>
+    private const int KeysAtOnce = 5000;
+
+    /// <summary>The next search waits for this long per key, which keeps a server's cost the same at every size.</summary>
+    private static readonly TimeSpan PausePerKey = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The pause between two searches of a slot doubles from the first to the second.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(8), LongestPause = TimeSpan.FromMinutes(1);
@@ -40,13 +46,14 @@ internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, I
             {
                 own.Running = null;
                 own.Refusal = await ended;
-                own.PausedUntil = own.Refusal is null ? default : view.At + PauseAfterRefusal;
+                own.PausedUntil = own.Refusal is null ? own.PausedUntil : view.At + PauseAfterRefusal;
             }
 
             // A server does not update access times while it has a fork.
             if (own.Running is null && own.PausedUntil <= view.At && !primary.Now!.Info.HasFork
                 && own.TakeDue(busiest(primary), view.At) is [_, ..] due)
             {
+                own.PausedUntil = view.At + (due.Sum(slot => slot.Keys) * PausePerKey);
                 own.Running = SearchAsync(client.To(primary), primary.Now.Info, due, stopping);
             }
         }
@@ -75,8 +82,13 @@ internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, I
             {
                 var now = clock + time.GetElapsedTime(began).TotalSeconds;
                 await Task.Delay(TimeSpan.FromSeconds(Math.Ceiling(now) - now + HotKeySearch.PhaseSeconds), time, stopping);
-                await Task.WhenAll(searches.Select(async s =>
-                    s.Search.Add(await Task.WhenAll(s.Search.Candidates.Select(key => AskAsync(s.Keys[key]))))));
+                var answers = new Queue<long?>();
+                foreach (var batch in searches.SelectMany(s => s.Search.Candidates.Select(key => s.Keys[key])).Chunk(KeysAtOnce))
+                {
+                    Array.ForEach(await Task.WhenAll(batch.Select(AskAsync)), answers.Enqueue);
+                }
+
+                searches.ForEach(s => s.Search.Add([.. s.Search.Candidates.Select(_ => answers.Dequeue())]));
             }
 
             searches.ForEach(s => groups.RecordHot(s.Slot, s.Search.Hot().ConvertAll(key => KeyName.Of((byte[])s.Keys[key]!))));

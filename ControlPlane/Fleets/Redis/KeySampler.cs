@@ -9,9 +9,13 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Names and weighs some stored keys of each slot, for its size and for the key groups. One caller at a time.</summary>
-internal sealed class KeySampler(ClusterClient client, KeyGroupCache groups, SlowLogReader slowLogs, IntakeOptions options)
+internal sealed class KeySampler(
+    ClusterClient client, KeyGroupCache groups, SlowLogReader slowLogs, IntakeOptions options, TimeProvider time)
 {
-    private const int ElementsPerKey = 5;
+    private const int ElementsPerKey = 5, SlotsAtOnce = 64;
+
+    /// <summary>A saturated server answers slowly, and its poll must not wait for more samples.</summary>
+    private static readonly TimeSpan SampleFor = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Every refusal is an entry in the server's ACL log.</summary>
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMinutes(10);
@@ -61,7 +65,12 @@ internal sealed class KeySampler(ClusterClient client, KeyGroupCache groups, Slo
             // One slot first, so that a missing right costs few refusals.
             var due = sizes.Due(info, primary.Now.Counters!.Value, now);
             await Task.WhenAll(due.TakeLast(1).Select(SampleAsync));
-            await Task.WhenAll(due.SkipLast(1).Select(SampleAsync));
+            var began = time.GetTimestamp();
+            foreach (var batch in due.SkipLast(1).Chunk(SlotsAtOnce).TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < SampleFor))
+            {
+                await Task.WhenAll(batch.Select(SampleAsync));
+            }
+
             return null;
         }
         catch (ServerException e)

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 
@@ -12,7 +13,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// <summary>Reports the difference between two polls of each server to the sink. One caller at a time.</summary>
 internal sealed partial class LoadPoller(
     ILoadSink sink, KeySampler keys, HotKeyFinder finder, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs,
-    KeyGroupCache groups, Prober prober, RedisOptions options, IntakeOptions intake, ILogger<LoadPoller> log)
+    KeyGroupCache groups, Prober prober, RedisFleet fleet, SegmentUseSource segmentUse, RedisOptions options, IntakeOptions intake,
+    ILogger<LoadPoller> log)
 {
     private const int MostAlerts = 3;
 
@@ -44,12 +46,12 @@ internal sealed partial class LoadPoller(
         meters = polled.ToDictionary(p => p.Server.Id, p => meters.GetValueOrDefault(p.Server.Id) ?? new ServerMeter(intake.LiveSeconds));
         polls++;
         polled.ForEach(p => meters[p.Server.Id].Measure(p.Server.Now!, disturbed.Contains(p.Server.Id)));
+        var sizes = polled.ToDictionary(p => p.Server.Id, p => keys.SizesOf(p.Server));
+        view = await IsolateAsync(view, sizes, cancellation);
         foreach (var (shard, server) in polled)
         {
-            var hints = new SlotHints(keys.SizesOf(server), monitor.Sample);
-            var peers = polled.Where(p => p.Server.Id != server.Id && p.Server.Line.IsPrimary == server.Line.IsPrimary)
-                .Select(p => meters[p.Server.Id].Quote).OfType<PriceQuote>();
-            if (meters[server.Id].Settle(server, shard, view, hints, [.. peers]) is { } report && await sink.AcceptAsync(
+            var hints = new SlotHints(sizes[server.Id], monitor.Sample);
+            if (meters[server.Id].Settle(server, shard, view, hints, PeersOf(server, view)) is { } report && await sink.AcceptAsync(
                 report with { ClusterId = clusterId, Boot = boot, Sequence = polls, Samples = monitor.TakeSamples(server.Id) },
                     cancellation)
                 is { Verdict: not IntakeVerdict.Taken } refused)
@@ -71,13 +73,40 @@ internal sealed partial class LoadPoller(
         };
     }
 
+    // Before the reports, so that the first plan for a hot slot already finds it alone.
+    private async Task<ClusterView> IsolateAsync(
+        ClusterView view, Dictionary<string, Func<SlotCounters, long>> sizes, CancellationToken cancellation)
+    {
+        List<PrimarySlots> due =
+        [
+            .. from shard in view.Shards
+               where shard.Primary.Now is not null
+               let slots = meters[shard.Primary.Id].Preview(sizes[shard.Primary.Id], PeersOf(shard.Primary, view))
+               let capacity = fleet.State.Find(shard.Primary.NodeId)!.Member.Capacity.CpuMillicores
+               let primary = new PrimarySlots([.. slots.Where(slot => view.SlotShards[slot.Slot] == shard.Id)], capacity)
+               where SlotIsolation.Apply(view.Layout, primary, SegmentUse.None) != view.Layout
+               select primary,
+        ];
+        return due.Count == 0 ? view : await fleet.IsolateAsync(due, await segmentUse(cancellation));
+    }
+
+    private List<PriceQuote> PeersOf(Server server, ClusterView view) =>
+    [
+        .. view.Servers.Where(peer => peer.Id != server.Id && peer.Line.IsPrimary == server.Line.IsPrimary)
+            .Select(peer => meters.GetValueOrDefault(peer.Id)?.Quote).OfType<PriceQuote>(),
+    ];
+
     private IReadOnlyList<BusySlot> Busiest(Server server) => meters[server.Id].Busiest;
 
     private ServerReading ReadingOf(Server server, DateTimeOffset now) => new(
         meters[server.Id].Cpu, meters[server.Id].Split,
         meters[server.Id].Plateau.Millicores(prober.SlowShare(server.Id, now - CpuPlateau.Window)),
         prober.Since(server.Id, now - RoundTrips.Kept), slowLogs.KeysOf(server), slowLogs.WhyUnread(server),
-        meters[server.Id].Memory.Latest, finder.WhyUnnamed(server));
+        meters[server.Id].Memory.Latest, finder.WhyUnnamed(server))
+    {
+        SampledBytes = keys.SampledBytesOf(server),
+        Crowded = [.. meters[server.Id].Counters.Where(slot => slot.Keys > MemoryRoom.MostWeighed)],
+    };
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The load of {Node} was not recorded: {Reason}")]
     private static partial void NotTaken(ILogger logger, string node, string reason);

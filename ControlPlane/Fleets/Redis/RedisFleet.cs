@@ -66,6 +66,22 @@ internal sealed class RedisFleet(
         return view;
     });
 
+    /// <summary>Commits a <see cref="SlotIsolation"/>, and returns the last poll's view with that layout.</summary>
+    public Task<ClusterView> IsolateAsync(IReadOnlyList<PrimarySlots> primaries, SegmentUse use) => LockedAsync(async () =>
+    {
+        var (view, ledger, readings) = known!;
+        use = use with { Named = use.Named.Union(ledger.Open.Select(move => move.Segment)) };
+        var layout = primaries.Aggregate(ledger.Layout, (current, primary) => SlotIsolation.Apply(current, primary, use));
+        if (layout != ledger.Layout)
+        {
+            ledger = ledger with { Layout = layout, Record = ledger.Record with { Epoch = ledger.Record.Epoch + 1 } };
+            view = view with { Layout = layout, Map = view.Map with { Epoch = ledger.Record.Epoch } };
+            await CommitAsync(new Known(view, ledger, readings));
+        }
+
+        return view;
+    });
+
     /// <summary>Applies a rule to the ledger and commits the result before returning. Requires an earlier poll.</summary>
     public Task<T> UpdateAsync<T>(Func<Ledger, ClusterView, (Ledger Ledger, T Result)> rule) => LockedAsync(async () =>
     {

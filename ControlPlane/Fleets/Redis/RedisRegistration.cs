@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// <summary>Adds the fleet for a Valkey or Redis Cluster.</summary>
 internal static class RedisRegistration
 {
-    /// <summary>The caller adds a <see cref="Func{TResult}"/> that returns the settings in force.</summary>
+    /// <summary>The caller adds a function that returns the settings in force, and a <see cref="SegmentUseSource"/>.</summary>
     public static IServiceCollection AddRedisFleet(this IServiceCollection services, RedisOptions options, FleetOptions fleet) => services
         .AddSingleton(options)
         .AddSingleton(provider => new RedisAccess(

@@ -170,7 +170,10 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             foreach (var (metric, values) in slice.Metrics.Where(m => m.Key != UnservedCpu.Metric))
             {
                 var isLeaderRate = metric is not (LoadMetric.FollowerCpu or LoadMetric.Keys or LoadMetric.DataBytes);
-                AddRates(Of(metric), values, weight, isLeaderRate ? weights : null);
+
+                // A polled segment's size jumps when its slots are regrouped, and plans must not see a mean of both.
+                var isPolledSize = report.Polled is not null && metric is LoadMetric.Keys or LoadMetric.DataBytes;
+                AddRates(Of(metric), values, isPolledSize ? 1 : weight, isLeaderRate ? weights : null);
             }
 
             AddRates(latestCpu, slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [], latestWeight, null);

@@ -287,15 +287,15 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private PlanningInput InputOf(FleetState state)
     {
         var bytes = intake.Live?.Now(LoadMetric.DataBytes) is { } live && live.Length == state.Map.SegmentCount ? live : null;
-        return new PlanningInput(
+        var input = new PlanningInput(
             clock.GetUtcNow(), scores.ScoreOrIdle(state),
             [.. Enumerable.Range(0, state.Map.SegmentCount).Select(s => BytesOf(bytes, new SegmentId((ushort)s)))])
         {
             UnderWay = [.. ClusterMoves.UnderWay(state.Migrations, null)],
-            LeadersStay = fleet.Capabilities.HasPrimaries,
             Constraints = replacements.Constraints,
             Links = patterns?.Links() ?? [],
         };
+        return PlanningInputs.WithEngineChecks(input, fleet);
     }
 
     // A plan by load needs a first report of every segment.

@@ -22,7 +22,7 @@ internal static class PlanViews
         var wait = PlanWaits.Of(plan, fleet, now);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
-            Math.Max(PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), PlanStalls.Seconds(plan.Plan, fleet)),
+            PlanStalls.Seconds(plan.Plan, fleet, settings.Planning),
             f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
             plan.State == PlanState.Proposed ? AutoApply.Decide(settings.Values, plan.Facts, now).Verdict : f.PolicyVerdict,

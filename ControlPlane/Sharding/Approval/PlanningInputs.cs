@@ -21,6 +21,23 @@ internal sealed class PlanningInputs(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
     ApprovalOptions options, ModelClock clock, IScalingStatus? scaling = null)
 {
+    /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
+    public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)
+    {
+        var state = fleet.State;
+        input = input with { Stalls = state.Stalls, LeadersStay = fleet.Capabilities.HasPrimaries };
+        if (state.AdviceOnly is not null || fleet is not IMoveSafety engine)
+        {
+            return input;
+        }
+
+        return input with
+        {
+            RefusedTargets = state.RefusedTargets,
+            EngineRefusal = (from, to) => engine.WhyRefused(from, to, acceptsFewerCopies: true),
+        };
+    }
+
     /// <summary>The constraints as the planner takes them: the rules given, or those in force.</summary>
     public IReadOnlyList<PlanConstraint> ConstraintsOf(IReadOnlyList<ConstraintRule>? rules) => ConstraintRules.For(
         rules ?? settings.Now.Values.Constraints, fleet.State.Map.SegmentCount,
@@ -40,7 +57,7 @@ internal sealed class PlanningInputs(
         var since = now.AddMinutes(-minutes.Max());
         var past = await plans.PastAsync(since, cancellation);
         var bytes = live.Now(LoadMetric.DataBytes).Take(board.Map.SegmentCount).Select(size => float.IsNaN(size) ? 0L : (long)size);
-        return new PlanningInput(now, board, [.. bytes])
+        return WithEngineChecks(new PlanningInput(now, board, [.. bytes]), fleet) with
         {
             UnderWay = await UnderWayAsync(null, cancellation),
             TransfersUnderWay = await TransfersUnderWayAsync(cancellation),
@@ -48,10 +65,6 @@ internal sealed class PlanningInputs(
             PastTransfers = past.Transfers,
             ReplicasChanging = state.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
                 .Select(c => c.Group.Shard).ToHashSet(),
-            Stalls = state.Stalls,
-            EngineRefusal = state.AdviceOnly is null && fleet is IMoveSafety engine
-                ? (from, to) => engine.WhyRefused(from, to, acceptsFewerCopies: true) : null,
-            LeadersStay = fleet.Capabilities.HasPrimaries,
             Excluded = state.Draining.ToHashSet(),
             Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(cancellation)],
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
@@ -20,7 +21,7 @@ internal static class PlanNeed
         }
 
         var work = plan.Resize is { } resize ? Show.Sentence(CapacityText.Of(resize)) : Actions(plan);
-        var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
+        var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanStalls.Seconds(plan, state, planning))}" : "";
         findings = current?.Of(plan, findings) ?? findings;
         var advice = plan.Resize is null ? state.AdviceOnly : null;
         var title = advice is null ? "Approve plan" : state.NeedsAllowMoves ? "Allow moves to run plan" : "Review the advice of plan";

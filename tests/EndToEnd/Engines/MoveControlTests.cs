@@ -140,7 +140,7 @@ public sealed class MoveControlTests
 
         var retried = await scene.Steering.UntilAsync(move, "it is tried again", m => m.Attempt > 1);
 
-        Assert.Contains(retried.Log, entry => entry.Reason.Contains("took longer than 3 s", StringComparison.Ordinal));
+        Assert.Contains(retried.Log, entry => entry.Reason.Contains("no progress for 3 s", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -52,6 +52,13 @@ internal sealed class RestClient : IDisposable
 
     public Task<JsonElement> PostAsync(string path, object body) => AskAsync(HttpMethod.Post, path, body);
 
+    /// <summary>Returns the body of a refusal too.</summary>
+    public async Task<JsonElement> TryPostAsync(string path, object body)
+    {
+        using var answer = await SendAsync(HttpMethod.Post, path, body);
+        return await answer.Content.ReadFromJsonAsync<JsonElement>();
+    }
+
     /// <summary>Approves a plan. False where newer load has overtaken it since it was looked at: the next plan is another try.</summary>
     public async Task<bool> ApproveAsync(string plan)
     {

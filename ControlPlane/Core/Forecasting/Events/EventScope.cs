@@ -11,6 +11,9 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
     /// <summary>Everything.</summary>
     public static readonly EventScope All = new("all", null);
 
+    /// <summary>The slot, if the scope is a hash tag or a key.</summary>
+    public int? TaggedSlot { get; init; }
+
     /// <summary>Reads a scope; what is wrong with it otherwise.</summary>
     /// <param name="segmentCount">Segments of the cluster.</param>
     /// <param name="layout">The segment of each slot; null where segments are equal runs of slots.</param>
@@ -62,5 +65,5 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
     }
 
     private static EventScope OfSlot(string text, int slot, int segmentCount, SlotLayout? layout) =>
-        new(text, [layout?.SegmentOf(slot) ?? new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]);
+        new(text, [layout?.SegmentOf(slot) ?? new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]) { TaggedSlot = slot };
 }

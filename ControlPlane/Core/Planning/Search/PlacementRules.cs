@@ -172,6 +172,11 @@ internal sealed class PlacementRules
             return null;
         }
 
+        if (input.RefusedTargets.TryGetValue((new SegmentId((ushort)move.Item), ShardIdOf(move.To)), out var refusal))
+        {
+            return refusal.TrimEnd('.');
+        }
+
         return engineRefusals.TryGetValue((move.From, move.To), out var known)
             ? known : engineRefusals[(move.From, move.To)] = input.EngineRefusal(ShardIdOf(move.From), ShardIdOf(move.To))?.TrimEnd('.');
     }

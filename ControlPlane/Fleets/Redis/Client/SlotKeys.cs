@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 internal static class SlotKeys
 {
     private const int BatchSize = 256;
-    private const int FirstKeys = 32, MostNameBytes = 512 << 10;
+    private const int FirstKeys = 32, MostNameBytes = 2 << 20;
 
     public static async Task<long> CountAsync(ServerConnection server, SlotSet slots)
     {

@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 internal sealed class SlotWeigher(ServerConnection server, CancellationToken cancellation)
 {
     /// <summary>The most keys or elements that the server handles in one step.</summary>
-    public const int MostAtOnce = 250_000;
+    public const int MostAtOnce = MemoryRoom.MostWeighed;
 
     private const int BatchSize = 256;
     private const int FirstSample = 256;
@@ -31,7 +31,7 @@ internal sealed class SlotWeigher(ServerConnection server, CancellationToken can
         {
             var count = await SlotKeys.CountAsync(server, SlotSet.Of([slot]));
             keys += count;
-            unknown ??= count > MostAtOnce ? $"Slot {slot} has {count} keys, too many to weigh without stalling the server." : null;
+            unknown ??= count > MostAtOnce ? MemoryRoom.TooManyKeys(slot, count) : null;
             var names = count == 0 || unknown is not null ? [] : (await AskAsync("CLUSTER", "GETKEYSINSLOT", slot, 2 * MostAtOnce)).Items();
             foreach (var batch in names.Chunk(BatchSize).TakeWhile(_ => unknown is null))
             {

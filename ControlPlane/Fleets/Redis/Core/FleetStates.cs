@@ -31,7 +31,14 @@ internal sealed record LoadReadings(IReadOnlyDictionary<string, LoadReport> Repo
 /// <param name="Plateau">The millicores at which it is throttled now; null if it is not.</param>
 internal sealed record ServerReading(
     CpuAccount? Cpu, LoadSplit? Split, int? Plateau, RoundTrip? RoundTrip, IReadOnlyList<CostlyKey> Keys, string? NoSlowLog,
-    MemoryExplanation? Memory, string? NoHotKeys);
+    MemoryExplanation? Memory, string? NoHotKeys)
+{
+    /// <inheritdoc cref="JobScheduler.SampledBytesOf"/>
+    public long SampledBytes { get; init; }
+
+    /// <summary>Its slots that have too many keys to be weighed.</summary>
+    public IReadOnlyList<SlotCounters> Crowded { get; init; } = [];
+}
 
 /// <summary>Translates a view and a ledger into the state behind the port.</summary>
 internal static class FleetStates
@@ -62,6 +69,7 @@ internal static class FleetStates
                    MayEvictBytes = s.IsCapped ? 0 : MemoryRoom.AllowanceOf(s.Latest?.Info, policy),
                },
         ];
+        var costs = new MoveCosts(view, record, readings);
         return new FleetState(
             record.ClusterId, view.Map, nodes,
             record.Limits, record.Halt is not null, record.Halt?.By ?? "", default,
@@ -86,7 +94,9 @@ internal static class FleetStates
                 .. readings.Alerts.Select(alert => alert with { Rule = ConditionTable.KeylessLoad }),
             ],
             HotKeys = readings.HotKeys,
-            Stalls = StallsOf(view, record, readings),
+            Stalls = costs.Stalls(),
+            RefusedTargets = costs.RefusedTargets(),
+            CopyRates = costs.CopyRates(),
         };
     }
 
@@ -105,16 +115,6 @@ internal static class FleetStates
         }
 
         return next;
-    }
-
-    // Just after a move, only the former owner has reported the segment.
-    private static Dictionary<SegmentId, MoveStall> StallsOf(ClusterView view, ClusterRecord record, LoadReadings readings)
-    {
-        var rates = view.Shards.Where(shard => shard.Primary.Latest is { Setup.Dialect: not MigrationDialect.None })
-            .ToDictionary(shard => shard.Id, shard => StallRates.Of(shard.Primary, view, record));
-        return readings.Reports.Values.OrderByDescending(report => report.BucketUnixMs).SelectMany(report => report.Segments)
-            .Where(load => load.Keys >= 0 && rates.ContainsKey(view.Map.OwnerOf(load.Segment))).DistinctBy(load => load.Segment)
-            .ToDictionary(load => load.Segment, load => rates[view.Map.OwnerOf(load.Segment)].For(load.Keys, load.DataBytes));
     }
 
     private static ServerAccount AccountOf(Server server, LimitSources limits, ServerReading? reading) => new(server.Host, limits)

@@ -89,6 +89,7 @@ internal sealed class ManualRules(ManualFacts facts)
 
         var risk = plan.Moves.Select(move => move.From).Distinct()
             .Select(source => WhyLessRedundant(source, target) ?? facts.EngineRefusal(source, target))
+            .Concat(plan.Moves.Select(move => facts.Input.RefusedTargets.GetValueOrDefault((move.Segment, target))))
             .FirstOrDefault(why => why is not null) ?? WhyNoMemory(plan, target);
         return risk is null ? null : new Outcome("unsafe", risk);
     }

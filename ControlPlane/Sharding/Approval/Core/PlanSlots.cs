@@ -18,7 +18,7 @@ internal static class PlanSlots
     public static string? WhyChanged(Plan plan, IReadOnlyList<SlotSet>? planned, int number, FleetState state) =>
         planned?.ElementAtOrDefault(number - 1) is { } slots && plan.Moves[number - 1].Segment is var segment
             && state.OwnLayout?.SlotsOf(segment) is { } now && now != slots
-            ? $"another tool moved slots, so segment {segment} has slots {now.Brief()} instead of {slots.Brief()}" : null;
+            ? $"segment {segment} now has slots {now.Brief()} instead of {slots.Brief()}" : null;
 
     /// <summary>Primaries that the plan would leave without a slot although they are not being emptied.</summary>
     public static IEnumerable<string> LastSlots(Plan plan, FleetState state)

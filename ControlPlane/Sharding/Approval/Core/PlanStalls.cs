@@ -14,16 +14,13 @@ internal static class PlanStalls
     public static MoveStall? Longest(Plan plan, FleetState state) => plan.Moves.Where(move => state.Stalls.ContainsKey(move.Segment))
         .GroupBy(move => (move.From, move.To), move => state.Stalls[move.Segment]).Select(WorstJob).MaxBy(stall => stall.LongestMs);
 
-    /// <summary>The shortest time that the spacing of jobs allows. Nothing waits for the rest after a source's last move.</summary>
-    public static double Seconds(Plan plan, FleetState state) => plan.Moves.GroupBy(move => move.From)
-        .Select(moves => moves.SkipLast(1).Sum(move => state.Stalls.GetValueOrDefault(move.Segment) is { } stall ? SpacingMs(stall) : 0))
-        .DefaultIfEmpty().Max() / 1000;
+    /// <summary>The real seconds that a plan is expected to take, on any engine.</summary>
+    public static double Seconds(Plan plan, FleetState state, PlanningOptions options) => state.CopyRates.Count > 0
+        ? JobPace.Seconds(plan.Moves, state.Limits, state.Stalls, state.CopyRates)
+        : PlanDuration.Seconds(plan, state.Map, state.Limits, options);
 
     public static IEnumerable<string> Warnings(MoveStall? stall) => stall is { NeedsPerson: true }
         ? [$"{stall.Describe()}, and answer no client meanwhile. Approve this plan only if its clients can wait that long."] : [];
-
-    private static double SpacingMs(MoveStall stall) =>
-        (stall.DeleteMs + (stall.ForkMs * Math.Min(1, stall.DeleteMs / Math.Max(1, stall.JobBudgetMs)))) / MoveStall.MostShareOfTime;
 
     // Moves between two shards share jobs up to the budget. A larger one has a job to itself.
     private static MoveStall WorstJob(IEnumerable<MoveStall> pair)

@@ -43,6 +43,9 @@ internal sealed record ClusterRecord(string ClusterId)
     /// <summary>By server id: how long it takes to delete moved keys, relative to a usual server.</summary>
     public ImmutableDictionary<string, double> DeletionFactors { get; init; } = ImmutableDictionary<string, double>.Empty;
 
+    /// <summary>By server id: the bytes per second that it has copied as a source.</summary>
+    public ImmutableDictionary<string, double> CopyRates { get; init; } = ImmutableDictionary<string, double>.Empty;
+
     /// <summary>There is no retained copy, so nothing is retained.</summary>
     public MigrationLimits Limits { get; init; } = MigrationLimits.Default with { RetainSeconds = 0 };
 

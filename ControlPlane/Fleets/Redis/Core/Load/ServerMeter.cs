@@ -29,6 +29,9 @@ internal sealed class ServerMeter(double meanSeconds)
 
     public ScriptShare Scripts { get; private set; }
 
+    /// <summary>The last reading of the slots' counters; empty after a gap.</summary>
+    public IReadOnlyList<SlotCounters> Counters => counted?.Counters ?? [];
+
     public CpuPlateau Plateau { get; } = new();
 
     public MemoryMeter Memory { get; } = new();
@@ -60,6 +63,19 @@ internal sealed class ServerMeter(double meanSeconds)
             Quote = pending?.Reading is { } reading ? price.Quote(reading.Work) : null;
             latest = null;
         }
+    }
+
+    /// <summary>The slots' load since the previous poll, before it is settled. Empty if their counters were not read.</summary>
+    public IEnumerable<SlotLoad> Preview(Func<SlotCounters, long> bytesOf, IReadOnlyList<PriceQuote> peers)
+    {
+        if (pending?.Reading is not { } reading)
+        {
+            return [];
+        }
+
+        var micros = last!.Setup.Stats == SlotStats.Enabled ? SplitOf(reading, peers).Slots : new double[reading.Deltas.Length];
+        return reading.Deltas.Zip(
+            micros, (slot, own) => new SlotLoad(slot.Slot, own / 1000 / reading.Work.Seconds, slot.Keys, bytesOf(slot), false, false));
     }
 
     /// <summary>The report since the previous poll, without its cluster id, boot and sequence. Null if the interval is a gap.</summary>
@@ -109,12 +125,16 @@ internal sealed class ServerMeter(double meanSeconds)
         return new Interval(before, new Reading(start, from, deltas, work));
     }
 
+    // The price learns from each reading once.
+    private CpuSplit SplitOf(Reading reading, IReadOnlyList<PriceQuote> peers) =>
+        reading.Cpu ??= CpuSplit.Of(reading.Work, price.Settle(reading.Work, peers, last!.At));
+
     private LoadReport Divide(
         Reading reading, Server server, RedisShard shard, ClusterView view, SlotHints hints, IReadOnlyList<PriceQuote> peers)
     {
         var (now, deltas) = (server.Now!, reading.Deltas);
         var hasCounters = now.Setup.Stats == SlotStats.Enabled;
-        var cpu = CpuSplit.Of(reading.Work, price.Settle(reading.Work, peers, now.At));
+        var cpu = SplitOf(reading, peers);
         var isSampled = !hasCounters && hints.Sample is { } window && deltas.Any(slot => window.Weights.ContainsKey(slot.Slot));
         var report = LoadReports.Of(
             reading.From, server, shard, view, isSampled ? hints : hints with { Sample = null }, deltas, cpu, reading.Start.Counters!);
@@ -141,7 +161,10 @@ internal sealed class ServerMeter(double meanSeconds)
 
     /// <param name="Start">The previous poll with counters.</param>
     /// <param name="From">The poll from which the deltas count.</param>
-    private sealed record Reading(NodeSnapshot Start, NodeSnapshot From, SlotCounters[] Deltas, CpuWork Work);
+    private sealed record Reading(NodeSnapshot Start, NodeSnapshot From, SlotCounters[] Deltas, CpuWork Work)
+    {
+        public CpuSplit? Cpu { get; set; }
+    }
 
     private sealed record Division(LoadReport Report, SlotCounters[] Deltas);
 }

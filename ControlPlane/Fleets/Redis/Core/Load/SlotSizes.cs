@@ -9,6 +9,9 @@ internal sealed class SlotSizes
 {
     private const int SlotsPerPoll = 64, KeysPerSlot = 8, LeastKeyBytes = 32;
 
+    /// <summary>Until its slots are sampled, a large server's jobs have to weigh every key. So first samples come faster there.</summary>
+    private const int FirstSamplesPerPoll = 512, LargeDataset = 256 << 20;
+
     /// <summary>The further keys that a poll may weigh on one server, to find those that a sample misses.</summary>
     private const int SearchedKeys = 2048;
 
@@ -60,7 +63,8 @@ internal sealed class SlotSizes
         var receiving = due.OrderByDescending(c => (MayHide(c), isShort ? c.BytesIn : Received(c))).Take(SlotsPerPoll / 4);
         var oldest = due.OrderBy(c => samples[c.Slot]?.At).ThenByDescending(c => c.MemoryBytes ?? (c.Keys * mean) + c.BytesIn);
         var (chosen, budget) = (new List<(SlotCounters, int)>(), SearchedKeys);
-        foreach (var slot in receiving.Concat(oldest.Take(SlotsPerPoll)).DistinctBy(c => c.Slot).Take(SlotsPerPoll))
+        var most = Math.Clamp(dataset > LargeDataset ? due.Count(c => samples[c.Slot] is null) : 0, SlotsPerPoll, FirstSamplesPerPoll);
+        foreach (var slot in receiving.Concat(oldest.Take(most)).DistinctBy(c => c.Slot).Take(most))
         {
             var keys = (int)Math.Min(slot.Keys, SearchedKeys);
             if (keys <= budget && (isShort || MayHide(slot) || (slot.MemoryBytes >= CostlyKey.BigBytes && keys < SearchedKeys)))

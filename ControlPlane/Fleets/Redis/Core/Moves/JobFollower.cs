@@ -22,8 +22,8 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     /// <summary>A Redis target retries without end.</summary>
     private const int MostEngineRetries = 5;
 
-    /// <summary>A copy's deadline grows by a second per this many bytes.</summary>
-    private const long SlowestBytesPerSecond = 1_000_000;
+    /// <summary>A source that saturates can copy this many times more slowly than it did.</summary>
+    private const double MostSlowdown = 40;
 
     private readonly SlotJob job = moves[0].Job! with
     {
@@ -34,7 +34,15 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     private readonly RedisShard? target = view.Find(moves[0].To);
     private readonly long now = view.At.ToUnixTimeMilliseconds();
 
-    private long DeadlineMs => policy.DeadlineMs + (1000 * job.Bytes / SlowestBytesPerSecond);
+    // Progress is counted in keys, and a single key can hold all of a job's bytes.
+    private long DeadlineMs => policy.DeadlineMs + (long)(1000 * MostSlowdown * job.Bytes / job.BytesPerSecond);
+
+    private MoveProgress Progress => Math.Min(1, (counts.Target ?? 0) / Math.Max(1.0, job.Keys)) is var copied
+        && copied > moves[0].Progress.Copied
+        ? new MoveProgress(Copied: copied, CopiedUnixMs: now)
+        : new MoveProgress(Copied: moves[0].Progress.Copied, CopiedUnixMs: moves[0].Progress.CopiedUnixMs);
+
+    private long StuckMs => now - Math.Max(job.SentUnixMs, Progress.CopiedUnixMs);
 
     /// <summary>The moves after a failed attempt: queued again, or ended after the last one.</summary>
     public static IEnumerable<SlotMove> Failed(IEnumerable<SlotMove> moves, Obstacle why, long now) => moves.Select(move =>
@@ -87,7 +95,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             : server is null ? "The node that can cancel the job does not list it, and the other node has not abandoned it yet."
             : null;
         var phase = listed.Exists(l => l.Job.IsHandingOver) ? MigrationPhase.CuttingOver : MigrationPhase.Shadowing;
-        var progress = new MoveProgress(waiting, Copied: Math.Min(1, (counts.Target ?? 0) / Math.Max(1.0, job.Keys)));
+        var progress = Progress with { WaitingFor = waiting };
         var advanced = current.Select(m => m.Phase == MigrationPhase.Shadowing ? m.Enter(phase, now, "Handing over the slots.") : m);
         return (
             advanced.Select(m => m with { Job = job with { Stop = stop }, Progress = progress }),
@@ -105,7 +113,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         : current.Any(m => m.Phase == MigrationPhase.Aborting)
         ? new JobStop("Another move of the same job was cancelled.", IsFailure: false)
         : listed.Exists(l => l.Job.IsImport && l.Job.Retries >= MostEngineRetries) ? new JobStop(Messages(), IsFailure: true)
-        : now - job.SentUnixMs > DeadlineMs ? new JobStop($"The job took longer than {DeadlineMs / 1000} s. {Messages()}", IsFailure: true)
+        : StuckMs > DeadlineMs ? new JobStop($"The job made no progress for {DeadlineMs / 1000} s. {Messages()}", IsFailure: true)
         : null;
 
     private IEnumerable<SlotMove> Ended()
@@ -114,9 +122,9 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             s is { Now: null or { Setup.DeniedJobList: not null } }) is { } silent)
         {
             var waiting = $"{silent.Name} does not report whether the job is still running. {silent.Error}".TrimEnd();
-            return now - job.SentUnixMs > DeadlineMs + policy.DeadlineMs
+            return StuckMs > DeadlineMs + policy.DeadlineMs
                 ? moves.Select(m => m.Abort(now, $"The outcome is unknown: {waiting} The slots may still move."))
-                : moves.Select(m => m with { Progress = new MoveProgress(waiting) });
+                : moves.Select(m => m with { Progress = Progress with { WaitingFor = waiting } });
         }
 
         var since = moves[0].Progress.QuietSinceUnixMs is > 0 and var quiet ? quiet : now;

@@ -27,9 +27,6 @@ internal sealed record Schedule(Ledger Ledger, ImmutableArray<Measurement> Measu
 internal sealed class JobScheduler(
     Ledger ledger, ClusterView view, MovePolicy policy, IReadOnlyDictionary<ulong, MoveSize> sizes, Func<SegmentId, long> estimate)
 {
-    /// <summary>A job holds this many seconds of a node's copy rate. Smaller jobs would fork the source more often.</summary>
-    private const int JobSeconds = 16;
-
     private readonly long now = view.At.ToUnixTimeMilliseconds();
     private readonly List<Measurement> measure = [];
     private readonly List<SlotJob> start = [];
@@ -145,11 +142,10 @@ internal sealed class JobScheduler(
 
     private void Prepare(RedisShard source, RedisShard target, ImmutableArray<SlotMove> queued)
     {
-        var mostBytes = JobSeconds * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
+        var mostBytes = JobPace.SecondsOfLimit * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
         var estimated = view.Map.Owners.Select((owner, i) => owner == source.Id ? estimate(new SegmentId((ushort)i)) : 0).Sum();
         var sampled = Math.Min(estimated, SampledBytesOf(source.Primary));
-        bool IsRoomy(long bytes) =>
-            MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AtMost(source.Primary, bytes, sampled), false, 0)) is null;
+        bool IsRoomy(long bytes) => MemoryRoom.FitsUnweighed(source, target, bytes, sampled);
 
         var weigh = !IsRoomy(estimate(queued[0].Segment));
         var measured = queued.Where(m =>
@@ -202,9 +198,8 @@ internal sealed class JobScheduler(
             var together = rates.For(taken.Sum(m => m.Keys) + move.Keys, bytes + move.Bytes);
             var hasPlace = taken.Count == 0 || (bytes + move.Bytes <= mostBytes && together.DeleteMs <= together.JobBudgetMs);
             var refusal = MoveChecks.First(slots)
-                ?? (isRoomy || sizes[move.Id].Unknown is not { } unknown ? null : new Obstacle(
-                    $"{source.Primary.Name}: {unknown} So {target.Primary.Name} needs room for what samples could miss. Raise its "
-                    + "maxmemory, or choose another primary.", IsFinal: true));
+                ?? (isRoomy || sizes[move.Id].Unknown is not { } unknown ? null
+                    : new Obstacle(MemoryRoom.Unweighable(source, target, unknown), IsFinal: true));
             if (refusal is not null && taken.Count == 0)
             {
                 Block([move], refusal);
@@ -225,6 +220,7 @@ internal sealed class JobScheduler(
                 SourceBefore = KeyRemovals.Of(source.Primary.Now.Info),
                 TargetBefore = KeyRemovals.Of(target.Primary.Now!.Info),
                 Expected = rates.For(taken.Sum(m => m.Keys), bytes),
+                BytesPerSecond = CopyRate.Of(next.Record, source.Primary.Id),
                 UsualRoundTripMs = RoundTripOf(source.Primary) ?? 0,
                 MayEvict = mayEvict,
                 EvictsBytes = mayEvict > 0 ? MemoryRoom.Eviction(target.Primary.Now.Info, bytes) : 0,

@@ -10,6 +10,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 /// </summary>
 internal static class MemoryRoom
 {
+    /// <summary>The most keys or elements that a server is asked to list or weigh in one step.</summary>
+    public const int MostWeighed = 250_000;
+
     private const double MostFull = ResidentMemory.MostFull;
 
     /// <summary>A running job is cancelled at this ratio, which clients' writes can reach meanwhile.</summary>
@@ -35,6 +38,16 @@ internal static class MemoryRoom
         var unexplained = dataset - (long)(SampledShare * Math.Min(ofAllSlots, dataset));
         return Math.Min(all, (2 * estimate) + Math.Max(unexplained, LeastSpareBytes));
     }
+
+    /// <inheritdoc cref="AtMost" path="/param"/>
+    public static bool FitsUnweighed(RedisShard source, RedisShard target, long estimate, long ofAllSlots) =>
+        Fits(new SlotsCase(source, target, AtMost(source.Primary, estimate, ofAllSlots), false, 0)).All(objection => objection is null);
+
+    public static string TooManyKeys(int slot, long keys) => $"Slot {slot} has {keys} keys, too many to weigh without stalling the server.";
+
+    public static string Unweighable(RedisShard source, RedisShard target, string why) =>
+        $"{source.Primary.Name}: {why} So {target.Primary.Name} needs room for what samples could miss. Raise its maxmemory, or choose "
+        + "another primary.";
 
     /// <summary>The bytes that one plan may make a server evict; 0 without the operator's consent, or if it is no cache.</summary>
     public static long AllowanceOf(ServerInfo? server, MovePolicy policy) =>

@@ -73,8 +73,9 @@ internal sealed record SlotMove(
 /// <param name="BlockedSinceUnixMs">Since when a failed check has kept a queued move from starting; 0 if none does.</param>
 /// <param name="QuietSinceUnixMs">Since when neither node has listed the job as running; 0 if one does.</param>
 /// <param name="Copied">Ratio of the job's keys that are on the target.</param>
+/// <param name="CopiedUnixMs">When that ratio last rose; 0 before it has.</param>
 internal readonly record struct MoveProgress(
-    string? WaitingFor = null, long BlockedSinceUnixMs = 0, long QuietSinceUnixMs = 0, double Copied = 0);
+    string? WaitingFor = null, long BlockedSinceUnixMs = 0, long QuietSinceUnixMs = 0, double Copied = 0, long CopiedUnixMs = 0);
 
 /// <summary>One migration command, for one or more moves between the same two shards. It is journaled before it is sent.</summary>
 /// <param name="Slots">Those of all its moves. They identify the job in the servers' lists, since Valkey returns no id.</param>
@@ -109,6 +110,9 @@ internal sealed record SlotJob(
 
     /// <summary>Null in jobs of earlier versions.</summary>
     public MoveStall? Expected { get; init; }
+
+    /// <summary>The copy rate that was expected of the source.</summary>
+    public double BytesPerSecond { get; init; } = CopyRate.Usual;
 
     /// <summary>The source's mean round trip before the job. A saturated server keeps probes waiting without any move.</summary>
     public double UsualRoundTripMs { get; init; }

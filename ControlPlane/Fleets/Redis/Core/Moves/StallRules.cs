@@ -46,15 +46,24 @@ internal static class StallRules
             record = record with { Halt = new Halt(SlotMove.System, reason, view.At) { IsAutomatic = true } };
         }
 
-        if (!moves[0].IsRunning && job.StallMs is { } measured)
+        record = moves[0].IsRunning ? record : Learn(record, job, view);
+        return ledger.With(moves.Select(move => move with { Job = job })) with { Record = record };
+    }
+
+    private static ClusterRecord Learn(ClusterRecord record, SlotJob job, ClusterView view)
+    {
+        ImmutableDictionary<string, double> Set(ImmutableDictionary<string, double> known, double value) =>
+            known.RemoveRange(known.Keys.Except(view.Servers.Select(server => server.Id))).SetItem(job.Source, value);
+
+        record = record with { CopyRates = Set(record.CopyRates, CopyRate.Learn(CopyRate.Of(record, job.Source), job)) };
+        if (job.StallMs is not { } measured)
         {
-            var factors = record.DeletionFactors;
-            var learned = StallRates.Learn(factors.GetValueOrDefault(job.Source, 1), expected, measured - (2 * job.UsualRoundTripMs));
-            var departed = factors.Keys.Except(view.Servers.Select(server => server.Id));
-            record = record with { DeletionFactors = factors.RemoveRange(departed).SetItem(job.Source, learned) };
+            return record;
         }
 
-        return ledger.With(moves.Select(move => move with { Job = job })) with { Record = record };
+        var factor = record.DeletionFactors.GetValueOrDefault(job.Source, 1);
+        factor = StallRates.Learn(factor, job.Expected!, measured - (2 * job.UsualRoundTripMs));
+        return record with { DeletionFactors = Set(record.DeletionFactors, factor) };
     }
 
     private static string? HarmOf(SlotJob job, SlotMove move, ClusterView view)

@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
+using JobPace = ShardConsole.ControlPlane.Core.Planning.JobPace;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
@@ -133,6 +136,72 @@ public sealed class JobStallTests
         view = view with { At = view.At.AddMinutes(1) };
 
         Assert.Equal(first.Keys / 2, Run().Start[0].Keys);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void The_estimate_is_near_what_the_scheduler_takes_and_the_copy_rate_is_learned(int seed)
+    {
+        var random = new Random(seed);
+        var (rate, keys) = (1e6 * Math.Pow(40, random.NextDouble()), random.Next(1000, 30_000));
+        Queue([.. Enumerable.Repeat((long)keys, random.Next(100, 200))]);
+        var (began, moves) = (view.At, ledger.Open.Select(m => new Move(m.Number, m.Segment, m.From, m.To, 0, segmentBytes, "")).ToList());
+        for (; ledger.Open.Any(); view = view with { At = view.At.AddSeconds(0.5) })
+        {
+            if (Run().Start is [var job])
+            {
+                view = view with { At = view.At.AddSeconds(job.Bytes / rate) };
+                job = job with { HandedOverUnixMs = view.At.ToUnixTimeMilliseconds() };
+                var done = ledger.Jobs.Single().Select(move => move.Enter(MigrationPhase.Done, 0, "") with { Job = job });
+                ledger = StallRules.Review(ledger, [.. done], view, (_, _) => null);
+            }
+        }
+
+        var stall = StallRates.Of(view.Shards[0].Primary, view, ledger.Record).For(keys, segmentBytes);
+        var rates = new MoveCosts(view, ledger.Record, LoadReadings.None).CopyRates();
+        var estimate = JobPace.Seconds(moves, ledger.Record.Limits, moves.ToDictionary(move => move.Segment, _ => stall), rates);
+        Assert.InRange(estimate / (view.At - began).TotalSeconds, 0.7, 1.4);
+    }
+
+    [Theory]
+    [InlineData(40e6, 0, 70)]
+    [InlineData(1e6, 0, 240)]
+    [InlineData(40e6, 500, 570)]
+    public void A_copy_is_cancelled_only_when_it_has_been_stuck_for_long_at_its_sources_rate(double rate, int copiesFor, int cancelledAt)
+    {
+        Queue(1000);
+        var source = view.Shards[0].Primary;
+        ledger = ledger with { Record = ledger.Record with { CopyRates = ledger.Record.CopyRates.Add(source.Id, rate) } };
+        var job = Run().Start[0];
+        var listed = MoveCheckTests.Poll(
+            info.Source, info.Target, setup, "", new EngineJob("1", job.Slots, false, "", "", 0, 0) { IsLive = true });
+        var (moves, second) = (ledger.Jobs.Single(), 0);
+        while (moves[0].Job!.Stop is null && second < 1000)
+        {
+            second += 10;
+            var poll = view with { Topology = listed, At = view.At.AddSeconds(second) };
+            moves = [.. new JobFollower(moves, poll, Policy, null, new JobCounts(null, Math.Min(second, copiesFor))).Run().Moves];
+        }
+
+        Assert.Equal(cancelledAt, second);
+    }
+
+    [Theory]
+    [InlineData(640, false, false)]
+    [InlineData(660, false, true)]
+    [InlineData(660, true, false)]
+    public void Longer_round_trips_hold_the_next_job_unless_the_plan_is_their_remedy(double waitMs, bool isBusy, bool holds)
+    {
+        Queue(10);
+        var before = new ClientFigures(100, 0.01, 0.01, 0.01) { MaxRoundTripMs = 50 };
+        var trend = new ClientTrend(view.Shards[0].Primary, [before], before with { MaxRoundTripMs = waitMs }, isBusy, IsFull: false);
+
+        var objections = ClientRules.Undisturbed(new(view.Topology, Policy, view.Shards[0], view.Shards[1]) { Clients = [trend] });
+
+        Assert.Equal(holds, objections.Single() is not null);
     }
 
     [Theory]

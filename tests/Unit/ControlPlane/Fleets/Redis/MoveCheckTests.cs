@@ -126,7 +126,7 @@ public sealed class MoveCheckTests
         new(new ShardId(2), topology.Servers[1], [])));
 
     // Two equal polls.
-    internal static Topology Poll(string a, string b, NodeSetup setup, string otherLine = "")
+    internal static Topology Poll(string a, string b, NodeSetup setup, string otherLine = "", params EngineJob[] jobs)
     {
         string Line(int node, int self) =>
             $"{new string((char)('a' + node), 40)} 127.0.0.1:{7001 + node}@0 {(node == self ? "myself," : "")}master "
@@ -135,7 +135,7 @@ public sealed class MoveCheckTests
         [
             .. new[] { a, b }.Select((info, self) => new NodeSnapshot(
                 new ServerAddress("127.0.0.1", 7001 + self), default, new ServerInfo($"{Healthy} {info}".Replace(' ', '\n')), true,
-                NodeEntry.ParseAll($"{Line(0, self)}\n{Line(1, self)}\n{otherLine}"), setup)),
+                NodeEntry.ParseAll($"{Line(0, self)}\n{Line(1, self)}\n{otherLine}"), setup) { Jobs = [.. jobs] }),
         ];
         return Topology.Merge(snapshots, new HashSet<string>(), Topology.Merge(snapshots, new HashSet<string>(), null))!;
     }

@@ -113,7 +113,7 @@ public sealed class MembershipPlannerTests
         Assert.Contains("last slots of n3", Assert.Single(PlanSlots.LastSlots(plan, state)), StringComparison.Ordinal);
         Assert.Empty(PlanSlots.LastSlots(plan, state with { Retiring = [Third] }));
         Assert.Null(PlanSlots.WhyChanged(plan, PlanSlots.Of(plan, state), 1, state));
-        Assert.Contains("another tool moved slots", PlanSlots.WhyChanged(plan, [SlotSet.Parse("5")], 1, state), StringComparison.Ordinal);
+        Assert.Contains("instead of 5", PlanSlots.WhyChanged(plan, [SlotSet.Parse("5")], 1, state), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -138,6 +138,22 @@ public sealed class MembershipPlannerTests
         var pairs = moves.Where(move => move.Segment.Value < 32).GroupBy(move => (move.Segment.Value % 16, move.To)).ToList();
         Assert.All(pairs, pair => Assert.Equal(2, pair.Count()));
         Assert.InRange(pairs.Count, drains ? 16 : 2, drains ? 16 : 12);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_fill_beside_a_few_hot_segments_gets_its_share_of_the_data_too(int seed)
+    {
+        var random = new Random(seed);
+        double[] Loads(int hot) => [.. Enumerable.Range(0, 128).Select(i => (i < hot ? 10 : 0.04) * (0.5 + random.NextDouble()))];
+        double[] first = Loads(random.Next(3, 8)), second = Loads(random.Next(3)), all = [.. first, .. second];
+
+        var moves = Fill(new ClusterCase { Nodes = 3, Shards = 3 }.With(1, first).With(2, second)).Moves;
+
+        Assert.InRange(moves.Count / 256.0, 0.29, 0.4);
+        Assert.InRange(moves.Sum(move => all[move.Segment.Value]) / all.Sum(), 0.2, 0.5);
     }
 
     [Theory]
