@@ -43,6 +43,9 @@ public enum ReplacementCause : byte
 
     /// <summary>An ended plan is taken back.</summary>
     Undo = 3,
+
+    /// <summary>A new node takes its share of the replicas.</summary>
+    Fill = 4,
 }
 
 /// <summary>A move of a shard's replica to another node. The new replica is built from the live ones before the old one is removed.</summary>

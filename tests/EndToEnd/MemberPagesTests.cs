@@ -40,7 +40,7 @@ public sealed class MemberPagesTests
 
         // Its four shards are born with it and get their other replicas.
         await Assertions.Expect(page.Locator("table.changes-grid tbody tr", new() { HasTextString = "Done" })).ToHaveCountAsync(4);
-        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("up");
+        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("empty");
         await PicturesAsync(page, "members-joined");
 
         await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "Fill", Exact = true }));

@@ -38,18 +38,14 @@ public sealed class MemberTests(ITestOutputHelper output)
         Assert.All(own, s => Assert.InRange(map.Owners.Count(o => o == s), 0.8 * segments / map.Shards.Length, 1.1 * segments / map.Shards.Length));
         output.WriteLine($"{added} leads {own.Count} shards that own {map.Owners.Count(own.Contains)} of {segments} segments; {writer.Acknowledged} writes so far.");
 
-        // A node that a busy machine keeps silent is given nothing at that moment.
-        JsonElement plan = default;
         await Eventually.TrueAsync(
-            "there is something to fill the node with", async () => (plan = await rest.GetAsync($"/api/v1/members/{added}/fill")).GetProperty("moves").GetArrayLength() > 0, () => console.Output);
-        Assert.Equal("membership", plan.GetProperty("kind").GetString());
-        var (moves, leads) = (plan.GetProperty("moves").GetArrayLength(), plan.GetProperty("moves").EnumerateArray().Count(m => m.GetProperty("takesLead").GetBoolean()));
-        await rest.PostAsync($"/api/v1/members/{added}/fill", new { reason = "its share" });
-        await Eventually.TrueAsync(
-            "the node holds and leads its share",
-            async () => await MemberAsync(rest, added) is var m && Stage(m) == "Serving" && m.GetProperty("replicas").GetInt32() == moves + own.Count && m.GetProperty("leads").GetInt32() == leads + own.Count,
+            "that one plan has given every node the same number of replicas and leaders",
+            async () => (await MembersAsync(rest)).All(m =>
+                (Stage(m), m.GetProperty("replicas").GetInt32(), m.GetProperty("leads").GetInt32()) == ("Serving", founded, own.Count)),
             () => console.Output);
-        output.WriteLine($"{added} took over {moves} replicas, {leads} of them leaders; {writer.Acknowledged} writes so far.");
+
+        // A script that still asks for the replicas separately keeps working.
+        await rest.PostAsync($"/api/v1/members/{added}/fill", new { reason = "its share" });
         await writer.WaitForMoreAsync(200);
 
         await rest.PostAsync($"/api/v1/members/{added}/drain", new { reason = "it goes again", thenLeave = true });
@@ -89,7 +85,7 @@ public sealed class MemberTests(ITestOutputHelper output)
             "the replicas of every shard are compared and equal",
             async () => (compared = await rest.GetAsync("/api/v1/integrity")).GetProperty("shards").EnumerateArray().All(s => s.GetProperty("last") is { ValueKind: JsonValueKind.Object } last && last.GetProperty("outcome").GetString() == "Equal"),
             () => $"{compared}\n{console.Output}");
-        foreach (var action in new[] { "node-added", "fill-started", "drain-started", "member-left", "comparison-started" })
+        foreach (var action in new[] { "node-added", "drain-started", "member-left", "comparison-started" })
         {
             Assert.NotEmpty((await rest.GetAsync($"/api/v1/audit?what={action}")).GetProperty("items").EnumerateArray());
         }

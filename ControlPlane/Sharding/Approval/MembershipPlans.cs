@@ -75,7 +75,10 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return new Outcome("nothing-to-do", $"No segment can leave {name} now ({whyNot ?? "no other shard can take one"}).", name);
         }
 
-        if (moves.Count == 0)
+        var sizes = intake.Live?.Now(LoadMetric.DataBytes);
+        var share = empties || fleet.Capabilities.HasPrimaries ? []
+            : replacements.Fill(state, node, moves.Sum(move => BytesOf(sizes, move.Segment)), settings.Now.Scoring.ComfortZone);
+        if (moves.Count + share.Count == 0)
         {
             return new Outcome("nothing-to-do", $"No segment needs to move to or from {name}: {whyNot ?? "its shards already have their share, or none of them is being removed"}.", name);
         }
@@ -84,7 +87,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         var plan = fleet.Capabilities.HasPrimaries
             ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
             : empties ? PlanOf(state, moves, $"Empties the shards that are removed with {name}{kept}", emptied: node)
-            : PlanOf(state, moves, $"Fills the shards of new node {name}{kept}");
+            : PlanOf(state, moves, $"Fills the shards of new node {name}{kept}", share);
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
             return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
@@ -98,6 +101,11 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     public Task<Outcome> RefreshAsync(StoredPlan old, Actor by, CancellationToken cancellation)
     {
         var plan = old.Plan;
+        if (plan.Replacements is [{ Cause: ReplacementCause.Fill } share, ..])
+        {
+            return MakeAsync(share.To, false, by, cancellation);
+        }
+
         var member = !plan.Preconditions.Emptied.IsNone ? plan.Preconditions.Emptied
             : plan.Replacements.Length > 0 ? plan.Replacements[0].From
             : fleet.State.Map.Find(plan.Moves[0].To)?.PreferredLeader ?? default;
@@ -302,6 +310,15 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private bool IsMeasured(FleetState state) =>
         !fleet.Capabilities.HasPrimaries || (scores.Newest is { } board && board.Map.Epoch == state.Map.Epoch && board.Segments.All(s => !double.IsNaN(s.Now)));
 
+    // A new node's shards get their other replicas within seconds, and its share of the rest depends on where those go.
+    private bool HaveReplicas(FleetState state, IReadOnlyList<ShardId> born)
+    {
+        var usual = state.Map.Shards.Where(shard => state.Map.Owners.Contains(shard.Id)).Min(shard => shard.Replicas.Length);
+        var wanted = Math.Min(usual, state.Nodes.Count(node => node.IsServing && !state.Draining.Contains(node.Id)));
+        var changing = DrainBook.Open(state).Select(change => change.Group.Shard);
+        return fleet.Capabilities.HasPrimaries || born.Except(changing).All(shard => state.Map.Find(shard)!.Replicas.Length >= wanted);
+    }
+
     private static double Known(double value) => double.IsFinite(value) ? value : 0;
 
     private static long BytesOf(float[]? bytes, SegmentId segment) => bytes is null || float.IsNaN(bytes[segment.Value]) ? 0 : (long)bytes[segment.Value];
@@ -314,7 +331,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private async Task MaybeProposeFillAsync(FleetState state, NodeId node, CancellationToken cancellation)
     {
         if (scaling?.IsResizing != true && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
-            && IsMeasured(state) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null)
+            && IsMeasured(state) && HaveReplicas(state, shards) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null)
         {
             await MakeAsync(node, false, PlanJob.By, cancellation);
         }
@@ -354,7 +371,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     {
         var died = state.Find(dead) is { } node && ReplacementPlans.DeadFor(state, node) is { } time ? clock.GetUtcNow() - clock.ToModel(time) : DateTimeOffset.MinValue;
         return (await plans.InAsync([PlanState.Proposed, PlanState.Rejected, .. PlanStates.Going], cancellation))
-            .Any(p => p.Plan.Replacements.Any(r => r.From == dead) && (p.State != PlanState.Rejected || p.Plan.MadeAt >= died));
+            .Any(p => p.Plan.Replacements.Any(r => r.From == dead && r.Cause != ReplacementCause.Fill) && (p.State != PlanState.Rejected || p.Plan.MadeAt >= died));
     }
 
     private static bool SameMoves(Plan one, Plan other) => one.Moves.Select(m => (m.Segment, m.From, m.To)).SequenceEqual(other.Moves.Select(m => (m.Segment, m.From, m.To)))

@@ -39,7 +39,7 @@ internal sealed class PlanCheck(
                 : ResizeBounds.WhyStale(resize, CapacityBasis.SizeOf(state, fleet.Capabilities), settings.Now.Values) is { } why ? [why] : [];
         }
 
-        var alive = state.Nodes.Where(n => n.IsServing).Select(n => n.Id).ToHashSet();
+        var alive = state.Nodes.Where(n => n.IsServing).Concat(PlanWaits.Awaited(plan, state)).Select(n => n.Id).ToHashSet();
         var underWay = await inputs.UnderWayAsync(plan.Id, cancellation);
 
         // By the limits in force, as the plan was made: who changes one and approves the plan that follows would be told that it is stale.

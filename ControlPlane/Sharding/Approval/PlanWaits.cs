@@ -19,7 +19,7 @@ internal static class PlanWaits
 
         if (plan.State == PlanState.Proposed)
         {
-            return new(PlanWaitKind.Approval, "the plan needs approval");
+            return ForNode(plan, fleet) ?? new(PlanWaitKind.Approval, "the plan needs approval");
         }
 
         if (plan.State != PlanState.Running && plan.StartAt is { } start && start > now)
@@ -34,6 +34,21 @@ internal static class PlanWaits
 
         return plan.Findings.Wait ?? InMigrations(plan, fleet) ?? InReplicaChanges(plan, fleet);
     }
+
+    /// <summary>
+    /// The nodes that a fill waits for. It would only be proposed again if it went stale, until others have taken over their replicas.
+    /// </summary>
+    public static IEnumerable<FleetNode> Awaited(StoredPlan plan, FleetState fleet)
+    {
+        var isFill = plan is { Plan: { Kind: PlanKinds.Membership, Preconditions.Emptied.IsNone: true }, Findings.PartOf: null }
+            && plan is { Reverts: null, Findings.Only: null } && plan.Plan.Replacements.All(r => r.Cause == ReplacementCause.Fill);
+        return plan.Plan.Preconditions.MembersUsed.Where(_ => isFill).Select(fleet.Find).OfType<FleetNode>()
+            .Where(node => !node.IsServing && fleet.Map.Shards.Any(shard => shard.Replicas.Contains(node.Id)));
+    }
+
+    /// <inheritdoc cref="Awaited"/>
+    public static PlanWait? ForNode(StoredPlan plan, FleetState fleet) =>
+        Awaited(plan, fleet).FirstOrDefault() is { } lost ? new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down") : null;
 
     private static PlanWait? InMigrations(StoredPlan plan, FleetState fleet)
     {

@@ -51,6 +51,25 @@ internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, Pl
         });
     }
 
+    /// <summary>The replicas that give a new node its share, as far as its memory reaches beside the fill's segments.</summary>
+    public IReadOnlyList<ReplicaReplacement> Fill(FleetState state, NodeId node, long segmentBytes, double comfortZone)
+    {
+        if (new PlanConstraints(Constraints).WhyExcluded(node) is not null || state.Find(node) is not { } member)
+        {
+            return [];
+        }
+
+        var bytesOf = BytesOf(state);
+        var limit = member.Member.Capacity.MemoryBytes > 0 ? comfortZone * member.Member.Capacity.MemoryBytes : double.PositiveInfinity;
+        var room = (((member.Evicts ? limit / comfortZone : limit) - (scores.Prices?.MemoryBase ?? 0)) / (scores.Prices?.Memory ?? 1))
+            - segmentBytes - state.Map.Shards.Where(shard => shard.Replicas.Contains(node)).Sum(shard => bytesOf(shard.Id));
+        return
+        [
+            .. FillPlanner.Plan(state, node, bytesOf, waitsForAll: true).TakeWhile(move => (room -= move.Bytes) >= 0)
+                .Select(m => new ReplicaReplacement(0, m.Shard, m.From, m.To, m.TakesLead, m.Bytes, ReplacementCause.Fill, m.Reason)),
+        ];
+    }
+
     /// <summary>What a plan has replaced and nothing has replaced since, the other way round; only where the former node serves again or still.</summary>
     public IReadOnlyList<ReplicaReplacement> Back(FleetState state, StoredPlan done) =>
     [
@@ -64,7 +83,7 @@ internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, Pl
     /// <summary>What must hold for replacements and, where there are some, the moves beside them: what a member brings or takes away does not hang on a forecast.</summary>
     public static PlanPreconditions Preconditions(FleetState state, IReadOnlyList<ReplicaReplacement> replacements, PlanPreconditions? moves = null) => new(
         [.. replacements.Select(r => r.Shard).Concat(moves?.ShardsUsed ?? []).Distinct().Order()],
-        [.. replacements.Select(r => r.To).Concat(moves?.MembersUsed ?? []).Where(n => state.Find(n) is not null).Distinct().Order()], 1, []);
+        [.. replacements.Select(r => r.To).Concat(replacements.Where(r => r.Cause == ReplacementCause.Fill).Select(r => r.From)).Concat(moves?.MembersUsed ?? []).Where(n => state.Find(n) is not null).Distinct().Order()], 1, []);
 
     private static string Name(FleetState state, NodeId node) => state.Find(node)?.Member.Name ?? node.ToString();
 

@@ -77,7 +77,7 @@ internal static class MemberRows
             ? DrainProgress(state, node.Id, drains.FirstOrDefault(d => d.Node == node.Id), plan)
             : FillProgress(state, node.Id);
         return new MemberRow(
-            node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, held, progress),
+            node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, progress),
             [.. node.Opinions.Where(o => o.State is NodeHealth.Suspect or NodeHealth.Dead).Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
             node.Opinions.Count == 0 ? 0 : node.Opinions.Max(o => o.Incarnation), trips.Count == 0 ? 0 : trips[trips.Count / 2],
             node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, leads, inMeta,
@@ -103,9 +103,10 @@ internal static class MemberRows
         };
     }
 
-    private static MemberStage Stage(FleetState state, NodeId node, int held, MemberProgress? progress) =>
+    private static MemberStage Stage(FleetState state, NodeId node, MemberProgress? progress) =>
         state.Draining.Contains(node) ? DrainBook.IsEmpty(state, node) ? MemberStage.Drained : MemberStage.Draining
-        : progress is not null ? MemberStage.Filling : held == 0 ? MemberStage.Empty : MemberStage.Serving;
+        : progress is not null || RingPlanner.IsFilling(state, node) ? MemberStage.Filling
+        : state.Map.Shards.Any(s => s.Replicas.Contains(node) && state.Map.Owners.Contains(s.Id)) ? MemberStage.Serving : MemberStage.Empty;
 
     private static MemberProgress DrainProgress(FleetState state, NodeId node, Drain? drain, DrainPlan? plan)
     {
@@ -160,7 +161,9 @@ internal static class MemberRows
 
     private static MemberProgress? FillProgress(FleetState state, NodeId node)
     {
-        var coming = state.ReplicaChanges.Where(c => c.Wanted.Contains(node) && !c.Before.Contains(node) && !c.IsCancelled).ToList();
+        // Older members get replicas of a new node's shards while those are still empty.
+        var coming = state.ReplicaChanges.Where(c => c.Group == GroupId.Meta || state.Map.Owners.Contains(c.Group.Shard))
+            .Where(c => c.Wanted.Contains(node) && !c.Before.Contains(node) && !c.IsCancelled).ToList();
         var open = coming.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled)).ToList();
         if (open.Count == 0)
         {

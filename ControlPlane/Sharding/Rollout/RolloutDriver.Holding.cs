@@ -51,6 +51,11 @@ internal sealed partial class RolloutDriver
             return new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down");
         }
 
+        if (PlanWaits.ForNode(plan, state) is { } awaited)
+        {
+            return awaited;
+        }
+
         if (check.AwaitsMeasurement(plan))
         {
             return new(PlanWaitKind.NotMeasured, "the size of its data or the target's free memory has not been reported yet");

@@ -146,10 +146,13 @@ internal sealed partial class RolloutDriver(
 
         // The cheapest first: the moves were planned for the leaders that there are then.
         var leading = plan.Moves.Any(m => m.Outcome is null && plan.Plan.TransferOf(m.Number) is not null);
+
+        // Installing a replica occupies a node's store, so a new node does that before it leads any keys.
+        var installing = plan.Moves.Any(m => m.Outcome is null && plan.Plan.ReplacementOf(m.Number)?.Cause == ReplacementCause.Fill);
         foreach (var row in plan.Moves.Where(m => m.Outcome is null))
         {
             var isMove = row.Number <= plan.Plan.Moves.Length;
-            var isDue = held is null && (isMove ? !leading && HasCome(plan, row) : plan.Plan.TransferOf(row.Number) is not null && HasCome(plan, row));
+            var isDue = held is null && (isMove ? !leading && !installing && HasCome(plan, row) : plan.Plan.TransferOf(row.Number) is not null && HasCome(plan, row));
             if (row is { StartedAt: null, MigrationId: 0 } && !known.ContainsKey(row.Number) && await SpareAsync(plan, row, isDue, cancellation))
             {
                 continue;

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -22,5 +23,9 @@ internal static class PlanSuccession
     private static bool Overlap(Plan one, Plan other) =>
         one.Moves.Select(move => move.Segment).Intersect(other.Moves.Select(move => move.Segment)).Any()
         || one.Transfers.Select(transfer => transfer.Shard).Intersect(other.Transfers.Select(transfer => transfer.Shard)).Any()
-        || one.Replacements.Select(r => (r.Shard, r.From)).Intersect(other.Replacements.Select(r => (r.Shard, r.From))).Any();
+        || Replaced(one).Intersect(Replaced(other)).Any();
+
+    // A fill that waits for a failed node stands beside the plan that replaces that node's replicas.
+    private static IEnumerable<(ShardId Shard, NodeId From, bool IsFill)> Replaced(Plan plan) =>
+        plan.Replacements.Select(r => (r.Shard, r.From, r.Cause == ReplacementCause.Fill));
 }

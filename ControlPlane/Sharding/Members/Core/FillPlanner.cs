@@ -18,9 +18,11 @@ internal static class FillPlanner
     /// <param name="state">The cluster; changes under way count as done.</param>
     /// <param name="node">The member that is filled.</param>
     /// <param name="bytesOf">Bytes of a shard; ties are broken in favour of the smaller one.</param>
-    public static IReadOnlyList<ReplicaMove> Plan(FleetState state, NodeId node, Func<ShardId, long> bytesOf)
+    /// <param name="waitsForAll">The moves start only when every member is up, so one that is down has its share too.</param>
+    public static IReadOnlyList<ReplicaMove> Plan(FleetState state, NodeId node, Func<ShardId, long> bytesOf, bool waitsForAll = false)
     {
-        var takers = state.Nodes.Where(n => n.IsServing && !state.Draining.Contains(n.Id)).Select(n => n.Id).ToHashSet();
+        bool Counts(FleetNode member) => member.IsServing || (waitsForAll && state.Map.Shards.Any(s => s.Replicas.Contains(member.Id)));
+        var takers = state.Nodes.Where(n => Counts(n) && !state.Draining.Contains(n.Id)).Select(n => n.Id).ToHashSet();
         if (!takers.Contains(node))
         {
             return [];

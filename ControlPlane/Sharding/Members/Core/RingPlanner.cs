@@ -32,6 +32,14 @@ internal static class RingPlanner
         return state.Map.Shards.Where(s => s.PreferredLeader == node && !state.Retiring.Contains(s.Id) && own.GetValueOrDefault(s.Id) < FilledRatio * mean).ToDictionary(s => s.Id, s => own.GetValueOrDefault(s.Id));
     }
 
+    /// <summary>Whether segments are on their way to a member that leads clearly less than its share of them.</summary>
+    public static bool IsFilling(FleetState state, NodeId node)
+    {
+        var led = state.Map.Shards.Where(shard => shard.PreferredLeader == node).Select(shard => shard.Id).ToHashSet();
+        return state.Migrations.Any(migration => migration.Phase.TakesPlace() && led.Contains(migration.To))
+            && state.Map.Owners.Count(led.Contains) < FilledRatio * state.Map.SegmentCount * led.Count / state.Map.Shards.Length;
+    }
+
     /// <summary>Shards that go with a member and still own something.</summary>
     public static IReadOnlyList<ShardId> Leaving(FleetState state, NodeId node) =>
         [.. state.Map.Shards.Where(s => s.PreferredLeader == node && state.Retiring.Contains(s.Id) && state.Map.Owners.Contains(s.Id)).Select(s => s.Id)];

@@ -17,7 +17,11 @@ public sealed class MembershipPlansTests : IDisposable
     public MembershipPlansTests()
     {
         var state = Of(["", "", "", ""], founders: 3);
-        world.Fleet.State = state with { Map = state.Map.Apply(new ShardsBorn([S(13), S(14), S(15), S(16)], N(4))) };
+        world.Fleet.State = state with
+        {
+            Map = state.Map.Apply(new ShardsBorn([S(13), S(14), S(15), S(16)], N(4))),
+            ReplicaChanges = [.. Enumerable.Range(13, 4).Select(s => Change((ulong)s, GroupId.Of(S(s)), [4], [4, 1 + (s % 3), 1 + ((s + 1) % 3)]))],
+        };
     }
 
     public void Dispose() => world.Dispose();
@@ -255,7 +259,40 @@ public sealed class MembershipPlansTests : IDisposable
 
         var plans = await world.Plans.ListAsync(default);
         Assert.Equal([PlanState.Proposed, PlanState.Proposed], plans.Select(p => p.State));
-        Assert.Equal([0, 12], plans.Select(p => p.Plan.Replacements.Length).Order());
+        Assert.Equal([0, 12], plans.Select(p => p.Plan.Replacements.Count(r => r.Cause != ReplacementCause.Fill)).Order());
+    }
+
+    [Fact]
+    public async Task A_new_node_gets_its_share_of_the_replicas_before_any_segment()
+    {
+        await world.Membership.LookAsync(default);
+        var plan = Assert.Single(await world.Plans.ListAsync(default));
+        await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default);
+        using var driver = world.Driver();
+
+        await driver.TurnAsync(default);
+        await driver.TurnAsync(default);
+
+        // With its own four, that is a quarter of the 48 replicas.
+        Assert.Equal(Enumerable.Repeat(N(4), 8), plan.Plan.Replacements.Select(r => r.To));
+        Assert.NotEmpty(world.Fleet.Asked);
+        Assert.Empty(world.Fleet.Started);
+    }
+
+    [Fact]
+    public async Task A_fill_waits_for_a_node_that_is_down_and_names_it()
+    {
+        await world.Membership.LookAsync(default);
+        var plan = Assert.Single(await world.Plans.ListAsync(default));
+        Die(N(2), seconds: 10);
+        using var driver = world.Driver();
+
+        Assert.True((await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default)).Done);
+        await driver.TurnAsync(default);
+        await driver.TurnAsync(default);
+
+        Assert.Equal(new PlanWait(PlanWaitKind.NodeDown, "node n2 is down"), (await world.FindAsync(plan.Plan)).Findings.Wait);
+        Assert.Empty(world.Fleet.Asked);
     }
 
     [Fact]

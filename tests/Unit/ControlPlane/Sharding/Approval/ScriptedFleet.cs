@@ -17,7 +17,7 @@ internal sealed class ScriptedFleet : IFleet, IReplicaControl, IMemberControl, I
 
     public FleetState State { get; set; } = FleetState.Unknown;
 
-    public FleetCapabilities Capabilities => FleetCapabilities.All;
+    public FleetCapabilities Capabilities { get; set; } = FleetCapabilities.All;
 
     public List<StartMigration> Started { get; } = [];
 
