@@ -18,6 +18,9 @@ internal sealed record ClientFigures(
     /// <summary>The longest one.</summary>
     public double? MaxRoundTripMs { get; init; }
 
+    /// <summary>The ratio of key lookups that found their key; null without a lookup.</summary>
+    public double? HitRatio { get; init; }
+
     /// <summary>The mean rates and latencies of some samples, and their highest lag; null without a sample.</summary>
     public static ClientFigures? Of(IReadOnlyCollection<ClientSample> samples)
     {
@@ -31,6 +34,7 @@ internal sealed record ClientFigures(
             commands, Latency(f => f.MeanMs), Latency(f => f.P50Ms), Latency(f => f.P99Ms), Rate(f => f.ErrorsPerSecond),
             Rate(f => f.EvictionsPerSecond), Rate(f => f.RejectedPerSecond), samples.Max(s => s.Figures.ReplicationLagBytes))
         {
+            HitRatio = Latency(f => f.HitRatio),
             RoundTripMs = Rate(f => f.RoundTripMs),
             MaxRoundTripMs = samples.Max(s => s.Figures.MaxRoundTripMs),
         };

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
@@ -16,14 +17,18 @@ internal static class HeatText
         [CommandLoad.Redirects] = (
             "requests that are redirected with MOVED or ASK", "No move changes that. Turn on cluster mode in the client that sends them."),
         [CommandLoad.Rejected] = ("requests that are refused", "No move changes that. INFO errorstats and ACL LOG say why."),
-        [CommandLoad.Expiry] = ("the expiry of keys", "It ends when they are gone. Add jitter to TTLs, or lower active-expire-effort."),
+        [CommandLoad.Expiry] = ("the expiry of keys", "It ends when they are gone. Add jitter to TTLs, so that fewer expire at once."),
         [CommandLoad.Eviction] = ("the eviction of keys", "Raise maxmemory, or find what fills the memory."),
         [CommandLoad.Defrag] = ("active defragmentation", "It ends by itself. Lower active-defrag-cycle-max to slow it down."),
         [CommandLoad.Fork] = ("a fork for a save or an AOF rewrite", "It ends by itself. Save on a replica, or less often."),
         [CommandLoad.Sync] = ("a full sync or a slot migration", "It ends by itself. If syncs repeat, raise repl-backlog-size."),
         [CommandLoad.ClusterBus] = ("the cluster bus", "No move changes that. PUBLISH reaches every server; SPUBLISH does not."),
+        [NodeWork.Raft] = ("Raft heartbeats, gossip and reports", "No move changes that. It grows with the number of shards on the node."),
+        [NodeWork.Checkpoints] = ("checkpoints", "They follow the writes, and end when the log is shorter than the data again."),
+        [NodeWork.Migrations] = ("migrations", "They end by themselves. Lower the copy rate limit to slow them down."),
+        [NodeWork.Compiling] = ("compiling code", "It ends within minutes of the start. The native build does not compile."),
         [CommandLoad.Unexplained] = (
-            "unexplained work", "No request or counter accounts for it, so plans leave it here. Check its modules, its log and its host."),
+            "unexplained work", "No request or counter accounts for it, so plans leave it here. Check its log, its host and any modules."),
     };
 
     public static string Subject(HeatCause cause, bool isBrief = false)

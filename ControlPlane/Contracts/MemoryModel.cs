@@ -35,6 +35,10 @@ internal enum MemoryKind
 
     [JsonStringEnumMemberName("other")]
     Other,
+
+    /// <summary>Segments that one of our nodes is receiving, or retains for a rollback.</summary>
+    [JsonStringEnumMemberName("copies")]
+    Copies,
 }
 
 /// <summary>One part of a server's memory. Prefixes and big keys are estimated; the server measures the others.</summary>

@@ -11,11 +11,12 @@ internal static class MemoryText
         MemoryKind.BigKey => $"the big key {cause.Name} in slot {cause.Slot}",
         MemoryKind.Data => "other keys, and their tables",
         MemoryKind.ClientBuffers => "client buffers",
-        MemoryKind.Replication => "replication and AOF buffers",
+        MemoryKind.Replication => "replication and log buffers",
+        MemoryKind.Copies => "copies of migrations",
         MemoryKind.Scripts => "scripts and functions",
         MemoryKind.Fork => "pages copied for a fork",
         MemoryKind.Fragmentation => "fragmentation",
-        _ => "the process itself, and the cluster bus",
+        _ => "the process itself, and its links to other servers",
     };
 
     public static string Remedy(MemoryCause cause) => cause.Kind switch
@@ -25,11 +26,12 @@ internal static class MemoryText
         MemoryKind.Prefix or MemoryKind.Data => "Shorten their TTLs, raise the limit, or move slots to a primary with room.",
         MemoryKind.BigKey => "More primaries cannot divide one key. Trim it, as XTRIM and LTRIM can, or split it.",
         MemoryKind.ClientBuffers =>
-            "No move changes that. CLIENT LIST shows who does not read its replies (omem), and maxmemory-clients limits them.",
-        MemoryKind.Replication => "Check for a slow replica or disk, and repl-backlog-size.",
+            "No move changes that. CLIENT LIST shows who does not read its replies (omem). Valkey and Redis have maxmemory-clients.",
+        MemoryKind.Replication => "Check for a slow replica or disk, and on Valkey or Redis for a large repl-backlog-size.",
+        MemoryKind.Copies => "They go when their rollback window ends. Finish the migrations to free them now.",
         MemoryKind.Scripts => "Pass values to scripts as arguments, and run SCRIPT FLUSH.",
         MemoryKind.Fork => "It ends with the save or sync. Leave room for it in the container.",
-        MemoryKind.Fragmentation => "It counts for the container, not for maxmemory. Turn on activedefrag.",
+        MemoryKind.Fragmentation => "It counts for the container, not for maxmemory. On Valkey and Redis, turn on activedefrag.",
         _ => "No move changes that.",
     };
 

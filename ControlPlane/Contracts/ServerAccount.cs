@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
@@ -56,20 +57,24 @@ internal readonly record struct LoadRange(double Low, double High);
 internal sealed record CommandLoad(string Name, double Millicores)
 {
     /// <summary>Stands for opening and closing connections.</summary>
-    public const string Connections = "(connections)";
+    public const string Connections = NodeWork.Connections;
 
     /// <summary>Stands for scripts that the server charges to no slot.</summary>
     public const string Scripts = "(scripts)";
 
     /// <summary>Stand for requests that were answered with MOVED or ASK, and for those that were refused with another error.</summary>
-    public const string Redirects = "(redirects)", Rejected = "(rejected)";
+    public const string Redirects = NodeWork.Redirects, Rejected = NodeWork.Rejected;
 
     /// <summary>Stand for the server's own work.</summary>
-    public const string Expiry = "(expiry)", Eviction = "(eviction)", Defrag = "(defrag)", Fork = "(fork)", Sync = "(sync)",
+    public const string Expiry = NodeWork.Expiry, Eviction = NodeWork.Eviction, Defrag = "(defrag)", Fork = "(fork)", Sync = "(sync)",
         ClusterBus = "(cluster-bus)";
 
     /// <summary>Stands for CPU that nothing explains.</summary>
     public const string Unexplained = "(unexplained)";
+
+    /// <summary>It ends by itself, or every server has it, so no client is to blame.</summary>
+    public static bool IsUpkeep(string name) =>
+        name is Fork or Sync or NodeWork.Raft or NodeWork.Checkpoints or NodeWork.Migrations or NodeWork.Compiling;
 
     /// <summary>ShardConsole's own polls send it.</summary>
     public static bool IsPoll(string? command) => command is "cluster|slot-stats" or "cluster|countkeysinslot" or "cluster|getkeysinslot"
@@ -92,7 +97,7 @@ internal sealed record CostlyKey(KeyName Name, string? Command, long? Bytes, dou
 /// <summary>The round trip of ShardConsole's own PING, which waits wherever a client's request would.</summary>
 internal sealed record RoundTrip(double MeanMs, double MaxMs);
 
-/// <summary>What a Valkey or Redis server's CPU is spent on, and what limits it. Plans, capacity and pages all read this.</summary>
+/// <summary>What a server's CPU is spent on, and what limits it. Plans, capacity and pages all read this.</summary>
 /// <param name="Host">The machine on which it runs, as far as that is known.</param>
 internal sealed record ServerAccount(string Host, LimitSources Limits)
 {
@@ -103,6 +108,9 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
     public double LastingKeyless { get; init; }
 
     public LoadSplit Split { get; init; }
+
+    /// <summary>It also follows shards that others lead, so its replication is no part of its own slots' load.</summary>
+    public bool LeadsAndFollows { get; init; }
 
     /// <summary>The costliest first.</summary>
     public IReadOnlyList<CommandLoad> KeylessCommands { get; init; } = [];

@@ -1,3 +1,4 @@
+using System.Net.Security;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -80,7 +81,10 @@ internal static class FleetRegistration
             new AgentClient(Http(options, provider), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));
         services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>()
-            .AddSingleton<IJoinDesk, JoinDesk>();
+            .AddSingleton<IJoinDesk, JoinDesk>().AddSingleton<AgentMeters>();
+        services.AddHostedService(provider => new AgentProber(
+            provider.GetRequiredService<IFleet>(), provider.GetRequiredService<AgentMeters>(), NodeTrust(options, provider),
+            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentProber>>()));
         services.AddHostedService(provider =>
             ActivatorUtilities.CreateInstance<AgentKeySampler>(provider, new AgentClient(Http(options, provider), key, options)));
     }
@@ -88,14 +92,20 @@ internal static class FleetRegistration
     private static HttpClient Http(FleetOptions options, IServiceProvider provider)
     {
         var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5), ConnectTimeout = TimeSpan.FromMilliseconds(options.TimeoutMs), UseProxy = false };
-        if (options.NodeCa.Length > 0)
-        {
-            var trust = provider.GetRequiredService<TlsCertificates>().LoadTrust("--node-ca", options.NodeCa);
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) => trust.Require(certificate, chain);
-        }
-
+        handler.SslOptions.RemoteCertificateValidationCallback = NodeTrust(options, provider);
         var leased = LeaseHandler.Around(handler, provider.GetService<LeaseTerm>());
         return new HttpClient(new NodeRefusalLog(leased, provider.GetRequiredService<ILogger<NodeRefusalLog>>())) { MaxResponseContentBufferSize = options.MaxAnswerBytes };
+    }
+
+    private static RemoteCertificateValidationCallback? NodeTrust(FleetOptions options, IServiceProvider provider)
+    {
+        if (options.NodeCa.Length == 0)
+        {
+            return null;
+        }
+
+        var trust = provider.GetRequiredService<TlsCertificates>().LoadTrust("--node-ca", options.NodeCa);
+        return (_, certificate, chain, _) => trust.Require(certificate, chain);
     }
 
     private static List<string> Seeds(FleetOptions options, IServiceProvider provider)

@@ -93,9 +93,14 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
 
     private void Close(DateTimeOffset start, DateTimeOffset now, BucketTally counts, ProcessTotals before, ProcessTotals after)
     {
+        var (keyless, slow) = recorder.Work.Take();
+        keyless.Add(new KeylessTally(NodeWork.Compiling, after.CompileMicros - before.CompileMicros, 0));
         var input = new BucketInput(
             start.ToUnixTimeMilliseconds(), Math.Max(1, (int)(now - start).TotalMilliseconds), counts, before, after, status.Holdings(),
-            [.. recorder.CloseSampling().Samples()]);
+            [.. recorder.CloseSampling().Samples()])
+        {
+            Keyless = keyless,
+        };
         var (view, segments) = composer.Close(input);
         Volatile.Write(ref last, view);
         if (status.ClusterId.Length == 0)
@@ -103,7 +108,9 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
             return;
         }
 
-        var report = composer.Report(status.ClusterId, status.Node, input, segments, status.Status() with { Use = view.Use });
+        var withholdsKeys = buffer.RefusesSamples || options.SamplesPerBucket == 0;
+        var account = status.Account(view, withholdsKeys ? slow.ConvertAll(call => call with { Key = [] }) : slow);
+        var report = composer.Report(status.ClusterId, status.Node, input, segments, status.Status() with { Use = view.Use, Account = account });
 
         // A process that was stopped for longer, by a debugger or with its container, has nothing to say of that time: its number is missing, which is a gap.
         if (report.BucketMs <= LoadReport.LongestBucketMs)

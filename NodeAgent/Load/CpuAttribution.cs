@@ -83,8 +83,7 @@ internal static class CpuAttribution
         return double.MaxValue;
     }
 
-    // Commands, and keys that scans walked.
-    private static double Served(SegmentTally segment) => Math.Max(1, segment.Commands + segment.ScannedKeys);
+    private static double Served(SegmentTally segment) => Math.Max(1, segment.Commands);
 
     private static double Followed(SegmentTally segment) => Math.Max(1, segment.FollowedEntries);
 

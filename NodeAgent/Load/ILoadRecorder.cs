@@ -19,8 +19,11 @@ internal interface ILoadRecorder
     /// <param name="latencyTicks">About how long the command will have taken from parsed to replied.</param>
     void Expect(SegmentId segment, long latencyTicks);
 
-    /// <summary>Keys that a command over the whole key space walked in a segment, as leader.</summary>
-    void Scanned(SegmentId segment, long keys, long cpuTicks);
+    /// <summary>Keys that a command over the whole key space walked in a segment, as leader. Their CPU is the command's.</summary>
+    void Scanned(SegmentId segment, long keys);
+
+    /// <summary>Takes what belongs to no key, and slow commands. Unlike the other members, it takes a short lock.</summary>
+    WorkLog Work { get; }
 
     /// <summary>Entries applied as follower.</summary>
     void Followed(SegmentId segment, long cpuTicks);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.Shared.Contracts;
 
@@ -15,6 +16,9 @@ internal sealed record LoadView(
 {
     /// <summary>Before the first bucket.</summary>
     public static readonly LoadView None = new(0, new NodeUse(0, 0, 0, 0), 0, 0, 0, []);
+
+    /// <summary>The CPU that belongs to no key, by its name.</summary>
+    public IReadOnlyDictionary<string, long> KeylessMicros { get; init; } = ImmutableDictionary<string, long>.Empty;
 }
 
 /// <summary>Where the last closed bucket is read. Safe for concurrent use.</summary>

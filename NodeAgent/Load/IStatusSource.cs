@@ -18,6 +18,9 @@ internal interface IStatusSource
     /// <summary>State at the end of the bucket. <see cref="NodeStatus.Use"/> is filled in by the caller.</summary>
     NodeStatus Status();
 
+    /// <summary>The account at the end of a bucket.</summary>
+    NodeAccount? Account(LoadView bucket, IReadOnlyList<SlowTally> slow);
+
     /// <summary>Keys and bytes of each segment that this node leads, each once.</summary>
     IReadOnlyList<SegmentHolding> Holdings();
 }

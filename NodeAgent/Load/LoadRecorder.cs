@@ -82,12 +82,15 @@ internal sealed class LoadRecorder : ILoadRecorder
     }
 
     /// <inheritdoc/>
-    public void Scanned(SegmentId segment, long keys, long cpuTicks)
+    public WorkLog Work { get; } = new();
+
+    /// <inheritdoc/>
+    public void Scanned(SegmentId segment, long keys)
     {
         // A walk over all segments finds most of them empty in a small cluster; that is no load of theirs.
         if (keys > 0)
         {
-            Add(segment, ScannedKeys, keys, CpuTicks, cpuTicks);
+            Add(segment, ScannedKeys, keys, CpuTicks, 0);
         }
     }
 

@@ -11,6 +11,9 @@ namespace ShardConsole.NodeAgent.Load;
 /// <param name="NetworkBytes">Of the node's own ports.</param>
 internal readonly record struct ProcessTotals(double CpuMicros, long MemoryBytes, long DiskBytes, long NetworkBytes)
 {
+    /// <summary>The time spent compiling; 0 in the native build.</summary>
+    public double CompileMicros { get; init; }
+
     /// <summary>The use between two readings.</summary>
     /// <param name="earlier">The reading before.</param>
     /// <param name="seconds">Time between the two, above 0.</param>
@@ -28,7 +31,10 @@ internal static class OperatingSystemUse
 
     /// <param name="networkBytes">Counted by the node itself.</param>
     public static ProcessTotals Read(long networkBytes) =>
-        new(Environment.CpuUsage.TotalTime.TotalMicroseconds, Environment.WorkingSet, ReadDisk(), networkBytes);
+        new(Environment.CpuUsage.TotalTime.TotalMicroseconds, Environment.WorkingSet, ReadDisk(), networkBytes)
+        {
+            CompileMicros = System.Runtime.JitInfo.GetCompilationTime().TotalMicroseconds,
+        };
 
     /// <summary>Sum of read_bytes and write_bytes in the text of /proc/self/io; 0 where they are not there.</summary>
     internal static long ParseDisk(string text)

@@ -30,6 +30,10 @@ internal static partial class ProcessorTime
         return asked < Long ? ticks : Read(ticks);
     }
 
+    /// <summary>The CPU time of the calling thread so far, in ticks; 0 where the system does not tell.</summary>
+    public static long ThreadTicks() => HostSystem.IsLinux && GetTime(ThreadClock, out var time) == 0
+        ? (long)((time.Seconds + (time.Nanoseconds / 1e9)) * Stopwatch.Frequency) : 0;
+
     private static long Read(long ticks)
     {
         if (!HostSystem.IsLinux || GetTime(ThreadClock, out var time) != 0)

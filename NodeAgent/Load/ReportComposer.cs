@@ -10,7 +10,10 @@ namespace ShardConsole.NodeAgent.Load;
 /// <param name="LengthMs">Its real length, milliseconds, above 0.</param>
 internal sealed record BucketInput(
     long StartUnixMs, int LengthMs, BucketTally Tally, ProcessTotals Before, ProcessTotals After, IReadOnlyList<SegmentHolding> Holdings,
-    ImmutableArray<QuerySample> Samples);
+    ImmutableArray<QuerySample> Samples)
+{
+    public IReadOnlyList<KeylessTally> Keyless { get; init; } = [];
+}
 
 /// <summary>
 /// Makes load reports out of buckets: attributes the CPU, and names the segments on which something was counted or whose holdings have changed since they were
@@ -18,6 +21,9 @@ internal sealed record BucketInput(
 /// </summary>
 internal sealed class ReportComposer(LoadOptions options, ulong boot)
 {
+    /// <summary>A bucket with no more of its CPU in work without a key, such as probes, still shows what an idle node uses.</summary>
+    private const double QuietShare = 0.1;
+
     private readonly Dictionary<SegmentId, SegmentHolding> reported = [];
     private double idleMillicores = options.Attribution.IdleMillicores;
     private long sequence;
@@ -28,8 +34,16 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
         var processMicros = Math.Max(0, input.After.CpuMicros - input.Before.CpuMicros);
 
         // A microsecond in a millisecond is a thousandth of a core.
-        idleMillicores = CpuAttribution.Idle(idleMillicores, input.Tally, processMicros / input.LengthMs, options.Attribution);
-        var cpu = CpuAttribution.Distribute(input.Tally.Segments, processMicros, idleMillicores * input.LengthMs, options.Attribution);
+        var isQuiet = input.Keyless.Sum(work => work.Micros) <= QuietShare * processMicros;
+        var idle = CpuAttribution.Idle(idleMillicores, input.Tally, processMicros / input.LengthMs, options.Attribution);
+        idleMillicores = isQuiet ? idle : Math.Min(idle, idleMillicores);
+
+        // Work without a key competes for the process's CPU as one more segment would.
+        var others = input.Keyless.Select(work => new SegmentTally(default, work.Count, 0, 0, 0, work.Micros, 0, 0, 0, 0));
+        var idleMicros = Math.Min(processMicros, idleMillicores * input.LengthMs);
+        var all = CpuAttribution.Distribute([.. input.Tally.Segments, .. others], processMicros, idleMicros, options.Attribution);
+        var cpu = all[..input.Tally.Segments.Count];
+        var keyless = input.Keyless.Zip(all[cpu.Length..], (work, own) => (work.Name, own.LeaderMicros));
         var seconds = input.LengthMs / 1000.0;
         var view = new LoadView(
             input.StartUnixMs,
@@ -37,7 +51,10 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
             input.Tally.Segments.Sum(s => s.Commands) / seconds,
             input.Tally.LatencyP50Micros,
             input.Tally.LatencyP99Micros,
-            Hottest(input.Tally.Segments, cpu, seconds));
+            Hottest(input.Tally.Segments, cpu, seconds))
+        {
+            KeylessMicros = keyless.Append((NodeWork.Raft, (long)idleMicros)).ToDictionary(),
+        };
         return (view, Segments(input, cpu));
     }
 

@@ -39,6 +39,9 @@ internal sealed partial class RaftCore
     /// <summary>Without leases an own campaign breaks no promise, so it is allowed while a leader is heard; only the campaigns of others are refused then.</summary>
     private bool IsFreeToCampaign => !BoundToOthers || (!options.LeaderLease && !JustRestarted);
 
+    /// <summary>Its last campaign began because a leader went silent: not by a transfer, nor in a group that was starting.</summary>
+    public bool HasLostLeader { get; private set; }
+
     private bool KnowsItsPast => log.LastIndex >= options.VotesFrom;
 
     private bool JustRestarted =>
@@ -155,6 +158,7 @@ internal sealed partial class RaftCore
 
     private void BecomeCandidate(bool forced)
     {
+        HasLostLeader = !forced && heardAt is not null;
         BeginTerm(Term + 1);
         vote = Id;
         Role = RaftRole.Candidate;

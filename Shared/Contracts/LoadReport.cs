@@ -55,7 +55,12 @@ public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulon
 }
 
 /// <summary>One replica's state on a node.</summary>
-public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last);
+public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last)
+{
+    /// <summary>Of a leader: it was elected because the previous one had gone silent. Null from followers and older versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? FailedOver { get; init; }
+}
 
 /// <summary>What a node says of itself with every report.</summary>
 public sealed record NodeStatus(
@@ -79,6 +84,9 @@ public sealed record NodeStatus(
     /// Null from older versions, which never follow them.
     /// </summary>
     public int? OwnComfortPercent { get; init; }
+
+    /// <summary>Only in load reports. Null from older versions.</summary>
+    public NodeAccount? Account { get; init; }
 }
 
 /// <summary>
@@ -100,10 +108,16 @@ public sealed record LoadReport(
     /// <summary>Longest bucket, milliseconds: what was counted over a longer time says too little of any moment in it.</summary>
     public const int LongestBucketMs = 60_000;
 
+    /// <summary>The reports of a node that are judged together, like one poll of a Valkey server. A single one is too noisy.</summary>
+    public const int PerInterval = 5;
+
     /// <summary>What the node's clock said when it sent the report, Unix milliseconds: the receiver sees by how much that clock is wrong. 0: not told.</summary>
     public long SentUnixMs { get; init; }
 
     /// <summary>Set for a report that the control plane made by polling a server. Never on the wire.</summary>
     [JsonIgnore]
     public PolledLoad? Polled { get; init; }
+
+    /// <summary>Whether it is the last of <see cref="PerInterval"/> reports.</summary>
+    public bool EndsInterval() => Sequence % PerInterval == 0;
 }

@@ -56,7 +56,7 @@ internal static class TimelineBench
         {
             var began = time.GetTimestamp();
             var view = await services.GetRequiredService<ITimeline>().ReadAsync(now.AddDays(-7), now, null, cancellation);
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(TimelineCharts.Of(view, null, hasPrimaries: true, _ => 0)).Length;
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(TimelineCharts.Of(view, null, _ => 0)).Length;
             seconds.Add(time.GetElapsedTime(began).TotalSeconds);
             Console.WriteLine($"{view.Servers.Count} servers, {view.Times.Count} steps, {bytes / 1000} kB drawn: {seconds[^1]:0.000} s");
         }

@@ -137,16 +137,18 @@ internal sealed record FleetNode(
     /// <summary>The node's 40-digit id in a Valkey or Redis Cluster; empty for our nodes.</summary>
     public string ServerId { get; init; } = "";
 
-    /// <summary>The run_id of a Valkey or Redis server, which changes with each start; empty for our nodes.</summary>
+    /// <summary>Changes with each start; empty while it is unknown.</summary>
     public string RunId { get; init; } = "";
 
     /// <summary>Every "host:port" under which a Valkey or Redis server is announced or reached.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>Null for our nodes.</summary>
+    /// <summary>Null for a simulated node, and where <see cref="NoAccount"/> says why.</summary>
     public ServerAccount? Account { get; init; }
 
-    /// <summary>Null for our nodes, and while a server is down or loading.</summary>
+    public string? NoAccount { get; init; }
+
+    /// <summary>Null without an account, and while a server is down or loading.</summary>
     public ServerVitals? Vitals { get; init; }
 
     /// <summary>The machine on which it runs, as far as that is known.</summary>

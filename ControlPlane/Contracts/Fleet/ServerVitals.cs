@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Contracts.Fleet;
 
-/// <summary>The counters of a Valkey or Redis server that show a loss of data, a leak or a full sync.</summary>
+/// <summary>The counters of a server that show a loss of data, a leak or a full sync.</summary>
 /// <param name="At">The poll, in real time.</param>
 /// <param name="ExpiringKeys">The keys with a TTL.</param>
 internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringKeys)
@@ -18,6 +18,9 @@ internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringK
 
     /// <summary>It has a maxmemory, and may evict only keys with a TTL.</summary>
     public bool EvictsOnlyExpiring { get; init; }
+
+    /// <summary>It stores each write before the reply. Its keys are those of several shards, so they compare only with its own.</summary>
+    public bool IsDurable { get; init; }
 
     public long PermanentKeys => Keys - ExpiringKeys;
 }

@@ -81,6 +81,8 @@ internal sealed record ConditionRule(string Kind, CauseGroup Group, ClientHarm H
 
     public Consequence Consequence { get; init; }
 
+    public ConditionScope Scope { get; init; } = ConditionScope.All;
+
     /// <summary>Its <see cref="NeedsYou.Kind"/>.</summary>
     public string ItemKind { get; init; } = "alert";
 

@@ -15,11 +15,12 @@ internal static class ConditionTable
 
     public static readonly ConditionRule MoveHarm = Row("move-harm", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "a move ended with a failed check, a failover or an unexpected stall, or its target evicted without permission",
-        "Check the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
+        "Check the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement,
+        scope: ConditionScope.Jobs);
 
     public static readonly ConditionRule Inconsistent = Row("replicas-inconsistent", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "a consistency check could not repair a difference", "Open the check, and replace the replica that differs.",
-        isCritical: true, item: "integrity");
+        isCritical: true, item: "integrity", scope: ConditionScope.Checks);
 
     public static readonly ConditionRule ClusterUnreachable = Row("cluster-unreachable", CauseGroup.Availability, ClientHarm.Outage,
         holdSeconds: 10, "no server responds", "Check the servers, and the network to them.");
@@ -28,37 +29,41 @@ internal static class ConditionTable
         holdSeconds: 120, "a server does not respond", "Start or replace it.", item: "node");
 
     public static readonly ConditionRule DiskError = Row("disk-error", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 60, "a server answers `MISCONF`: the last save or an AOF write failed", "Free or repair its disk.");
+        holdSeconds: 60, "a server answers `MISCONF`: the last save or an AOF write failed", "Free or repair its disk.",
+        scope: ConditionScope.Saving);
 
     public static readonly ConditionRule TooFewReplicas = Row("too-few-replicas", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 60, "a primary has fewer good replicas than `min-replicas-to-write`", "Repair or add a replica.");
+        holdSeconds: 60, "a primary has fewer good replicas than `min-replicas-to-write`", "Repair or add a replica.",
+        scope: ConditionScope.Quorum);
 
     public static readonly ConditionRule WritesPaused = Row("writes-paused", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 60, "Valkey reports a pause in two polls, for `CLIENT PAUSE`, a failover or a shutdown", "Run CLIENT UNPAUSE.");
+        holdSeconds: 60, "Valkey reports a pause in two polls, for `CLIENT PAUSE`, a failover or a shutdown", "Run CLIENT UNPAUSE.",
+        scope: ConditionScope.ValkeyPause);
 
     public static readonly ConditionRule Busy = Row("script-busy", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 60, "a server answers `BUSY`", "Run SCRIPT KILL or FUNCTION KILL.");
+        holdSeconds: 60, "a server answers `BUSY`", "Run SCRIPT KILL or FUNCTION KILL.", scope: ConditionScope.Scripts);
 
     public static readonly ConditionRule Loading = Row("loading", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 240, "a server answers `LOADING`", "Find out why it restarted or resynchronised.");
+        holdSeconds: 240, "a server answers `LOADING`", "Find out why it restarted or resynchronised.", scope: ConditionScope.Start);
 
     public static readonly ConditionRule SlotsUnowned = Row("slots-unowned", CauseGroup.Availability, ClientHarm.Outage,
         holdSeconds: 10, "in two polls a server knows no owner of a slot, or one that does not claim it",
-        "Assign the slots with --cluster fix.");
+        "Assign the slots with --cluster fix.", scope: ConditionScope.Quorum);
 
     public static readonly ConditionRule ClusterFail = Row("cluster-fail", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 120, "a server reports `cluster_state:fail`", "Find the missing primary.");
+        holdSeconds: 120, "a server reports `cluster_state:fail`", "Find the missing primary.", scope: ConditionScope.Quorum);
 
     public static readonly ConditionRule ShardsUnavailable = Row("shards-unavailable", CauseGroup.Availability, ClientHarm.Outage,
         holdSeconds: 10, "a shard has no leader, or no majority of working replicas",
-        "Start the nodes that are down, or check the network between them.");
+        "Start the nodes that are down, or check the network between them.", scope: ConditionScope.Raft);
 
     public static readonly ConditionRule NodeFault = Row("node-fault", CauseGroup.Availability, ClientHarm.Risk,
         holdSeconds: 60, "one of ShardConsole's nodes has a full, slow or hung disk, a damaged replica or no quorum",
-        "Follow the node's message.");
+        "Follow the node's message.", scope: ConditionScope.OwnAlerts);
 
     public static readonly ConditionRule LinkDown = Row("link-down", CauseGroup.Availability, ClientHarm.Fault,
-        holdSeconds: 240, "a replica is not connected to its primary, or still syncing", "Read the replica's log.");
+        holdSeconds: 240, "a replica is not connected to its primary, or still syncing", "Read the replica's log.",
+        scope: ConditionScope.Links);
 
     public static readonly ConditionRule ConnectionLimit = Row("connection-limit", CauseGroup.Availability, ClientHarm.Risk,
         holdSeconds: 0, "a server is at `maxclients`, or has just rejected a connection", "Close idle clients, or raise maxclients.",
@@ -66,24 +71,28 @@ internal static class ConditionTable
 
     public static readonly ConditionRule ClientErrors = Row("client-errors", CauseGroup.Availability, ClientHarm.Risk,
         holdSeconds: 0,
-        "a primary has just answered clients `MISCONF`, `NOREPLICAS`, `CLUSTERDOWN`, `BUSY`, `LOADING`, or `TRYAGAIN` for an open slot",
+        "a primary has just answered clients `MISCONF`, `NOREPLICAS`, `CLUSTERDOWN`, `BUSY`, `LOADING`, or `TRYAGAIN` for an open slot. "
+            + "On a node: `MISCONF`, or six seconds of `CLUSTERDOWN`, `TRYAGAIN` or `UNKNOWN`",
         "Follow the advice for that error.", isCritical: true);
 
     public static readonly ConditionRule ReplicaErrors = Row("replica-errors", CauseGroup.Availability, ClientHarm.Risk,
         holdSeconds: 120, "a server without slots has just answered clients such an error, or `MASTERDOWN`",
-        "Check its link to its primary.");
+        "Check its link to its primary.", scope: ConditionScope.Roles);
 
     public static readonly ConditionRule ClientsBlocked = Row("clients-blocked", CauseGroup.Availability, ClientHarm.Risk,
-        holdSeconds: 20, "in two polls, Redis has blocked clients that wait for no key and no timeout", "Run CLIENT UNPAUSE.");
+        holdSeconds: 20, "in two polls, Redis has blocked clients that wait for no key and no timeout", "Run CLIENT UNPAUSE.",
+        scope: ConditionScope.RedisPause);
 
     public static readonly ConditionRule BusUnreachable = Row("bus-unreachable", CauseGroup.Availability, ClientHarm.Risk,
-        holdSeconds: 120, "a server responds, but another one suspects it in two polls", "Check the network between them.");
+        holdSeconds: 120, "a server responds, but another one suspects it in two polls", "Check the network between them.",
+        scope: ConditionScope.Links);
 
     public static readonly ConditionRule UnderReplicated = Row("under-replicated", CauseGroup.Availability, ClientHarm.Risk,
-        holdSeconds: 240, "a shard lacks a working replica, although all nodes work", "Repair or replace the replica.");
+        holdSeconds: 240, "a shard lacks a working replica, although all nodes work", "Repair or replace the replica.",
+        scope: ConditionScope.Raft);
 
     public static readonly ConditionRule NoMetaLeader = Row("no-meta-leader", CauseGroup.Availability, ClientHarm.Risk,
-        holdSeconds: 120, "the meta group has no leader", "Start a majority of its replicas.");
+        holdSeconds: 120, "the meta group has no leader", "Start a majority of its replicas.", scope: ConditionScope.Raft);
 
     public static readonly ConditionRule MemoryFull = Row("memory-full", CauseGroup.Memory, ClientHarm.Fault,
         holdSeconds: 60, "a primary that cannot evict is within 1 % of `maxmemory`", "Raise maxmemory, or free memory.");
@@ -125,7 +134,8 @@ internal static class ConditionTable
         item: "threshold");
 
     public static readonly ConditionRule Throttled = Row("throttled", CauseGroup.Load, ClientHarm.Risk,
-        holdSeconds: 180, "a server answers slowly at a CPU limit below the stated one", "Raise the limit of its container.");
+        holdSeconds: 180, "a server answers slowly at a CPU limit below the stated one", "Raise the limit of its container.",
+        scope: ConditionScope.Quota);
 
     public static readonly ConditionRule KeylessLoad = Row("keyless-load", CauseGroup.Load, ClientHarm.None,
         holdSeconds: 240, "commands without a key, or scripts without a shebang, take much of a server's CPU",
@@ -149,16 +159,18 @@ internal static class ConditionTable
         item: "promise");
 
     public static readonly ConditionRule PlanBlocked = Row("plan-blocked", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 30, "a target refuses a running plan for its comfort zone", "Stop the plan, or raise the target's limit.");
+        holdSeconds: 30, "a target refuses a running plan for its comfort zone", "Stop the plan, or raise the target's limit.",
+        scope: ConditionScope.Comfort);
 
     public static readonly ConditionRule PlanWaiting = Row("plan-waiting", CauseGroup.Load, ClientHarm.None,
         holdSeconds: 60, "a plan waits for a person, unless it has low priority. It is listed at once", "Review the plan.", item: "plan");
 
     public static readonly ConditionRule MovesPaused = Row("moves-paused", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 0, "rebalancing was paused automatically", "Remove the cause, then resume.");
+        holdSeconds: 0, "rebalancing was paused automatically", "Remove the cause, then resume.", scope: ConditionScope.Jobs);
 
     public static readonly ConditionRule MovesHindered = Row("moves-hindered", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 240, "a slot stays open, a migration's fork is stuck, or a primary's setup endangers moves", "Run the doctor.");
+        holdSeconds: 240, "a slot stays open, a migration's fork is stuck, or a primary's setup endangers moves", "Run the doctor.",
+        scope: ConditionScope.Jobs);
 
     public static readonly ConditionRule Scaling = Row("scaling", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 60, "a resize failed or is on hold, or the load is far below its history", "Read the Capacity page.", clearMinutes: 5);
@@ -166,26 +178,31 @@ internal static class ConditionTable
     public static readonly ConditionRule NoFailover = Row("no-failover", CauseGroup.Other, ClientHarm.Risk,
         holdSeconds: 240,
         "a primary has no replica that may take over, although most have one; or fewer than three primaries could elect it",
-        "Add a replica, or a primary.");
+        "Add a replica, or a primary.", scope: ConditionScope.Roles);
 
     public static readonly ConditionRule SharedMajority = Row("shared-majority", CauseGroup.Other, ClientHarm.Risk,
-        holdSeconds: 900, "one of three or more hosts or zones holds a majority of the primaries", "Fail over to a replica elsewhere.");
+        holdSeconds: 900, "one of three or more hosts or zones holds a majority of the primaries", "Fail over to a replica elsewhere.",
+        scope: ConditionScope.Placement);
 
     public static readonly ConditionRule SharedCopies = Row("shared-copies", CauseGroup.Other, ClientHarm.Risk,
-        holdSeconds: 900, "one of two or more hosts or zones holds all copies of a shard", "Swap two replicas, or add one elsewhere.");
+        holdSeconds: 900, "one of two or more hosts or zones holds all copies of a shard", "Swap two replicas, or add one elsewhere.",
+        scope: ConditionScope.Placement);
 
     public static readonly ConditionRule SignInRefused = Row("sign-in-refused", CauseGroup.Other, ClientHarm.Risk,
-        holdSeconds: 60, "a server refuses ShardConsole's password or rights", "Correct the password or the ACL.");
+        holdSeconds: 60, "a server refuses ShardConsole's password or rights", "Correct the password or the ACL.",
+        scope: ConditionScope.Polls);
 
     public static readonly ConditionRule PartialInfo = Row("partial-info", CauseGroup.Other, ClientHarm.Risk,
-        holdSeconds: 120, "a server's `INFO` lacks a field that these checks need", "Connect without a proxy.");
+        holdSeconds: 120, "a server's `INFO` lacks a field that these checks need", "Connect without a proxy.",
+        scope: ConditionScope.Polls);
 
     public static readonly ConditionRule SaveFailed = Row("save-failed", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 120, "the last save or AOF rewrite failed, but writes go on", "Check the server's log and its disk.");
+        holdSeconds: 120, "the last save or AOF rewrite failed, but writes go on", "Check the server's log and its disk.",
+        scope: ConditionScope.Saving);
 
     public static readonly ConditionRule NodeWarning = Row("node-warning", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 60, "one of ShardConsole's nodes has little disk space, no client password, or a certificate to renew",
-        "Follow the node's message.");
+        "Follow the node's message.", scope: ConditionScope.OwnAlerts);
 
     public static readonly ConditionRule Configuration = Row("configuration-refused", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "the configuration file was not applied", "Correct the file.");
@@ -194,18 +211,20 @@ internal static class ConditionTable
         holdSeconds: 900, "the control plane is short of CPU, and misses replies", "Give it more CPU.");
 
     public static readonly ConditionRule CpuUnknown = Row("cpu-unknown", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 60, "a server's `INFO` has no CPU time", "Watch its CPU with the provider's tools.", consequence: Consequence.Notice);
+        holdSeconds: 60, "a server's `INFO` has no CPU time", "Watch its CPU with the provider's tools.", consequence: Consequence.Notice,
+        scope: ConditionScope.Polls);
 
     public static readonly ConditionRule CpuOverstated = Row("cpu-overstated", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 60, "Valkey before 9.1 has I/O threads", "Upgrade to Valkey 9.1.", consequence: Consequence.Notice);
+        holdSeconds: 60, "Valkey before 9.1 has I/O threads", "Upgrade to Valkey 9.1.", consequence: Consequence.Notice,
+        scope: ConditionScope.Spinning);
 
     public static readonly ConditionRule Repaired = Row("replica-repaired", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "a consistency check repaired a replica", "If this recurs, check that machine's memory and disk.",
-        consequence: Consequence.Notice, item: "integrity");
+        consequence: Consequence.Notice, item: "integrity", scope: ConditionScope.Checks);
 
     public static readonly ConditionRule Orphans = Row("orphans", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "a shard holds data that it does not own", "Review the data, and drop it.", consequence: Consequence.Notice,
-        item: "integrity");
+        item: "integrity", scope: ConditionScope.Checks);
 
     public static readonly ConditionRule ImportFailed = Row("import-failed", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "the latest import failed", "Correct the file, and import it again.", consequence: Consequence.Notice,
@@ -221,7 +240,7 @@ internal static class ConditionTable
 
     public static readonly ConditionRule CpuLimit = Row("cpu-limit", CauseGroup.Load, ClientHarm.None,
         holdSeconds: 0, "a server has answered slowly at a CPU limit below the stated one", "State the limit in the settings.",
-        consequence: Consequence.None);
+        consequence: Consequence.None, scope: ConditionScope.Quota);
 
     public static readonly ConditionRule Unrelieved = Row("unrelieved", CauseGroup.Load, ClientHarm.None,
         holdSeconds: 0, "the latest planner run found no plan for an overload", "Read that run.", consequence: Consequence.None,
@@ -248,7 +267,8 @@ internal static class ConditionTable
         consequence: Consequence.None);
 
     public static readonly ConditionRule ReplicaLag = Row("replica-lag", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 300, "a replica is 32 MB behind its primary", "Check its CPU and network.", consequence: Consequence.None);
+        holdSeconds: 300, "a replica is 32 MB behind its primary", "Check its CPU and network.", consequence: Consequence.None,
+        scope: ConditionScope.Roles);
 
     private static readonly Dictionary<string, int> Ranks = Rows.Index().ToDictionary(row => row.Item.Kind, row => row.Index);
 
@@ -262,7 +282,7 @@ internal static class ConditionTable
 
     private static ConditionRule Row(
         string kind, CauseGroup group, ClientHarm harm, int holdSeconds, string evidence, string remedy, bool isCritical = false,
-        int clearMinutes = 1, Consequence consequence = Consequence.Incident, string item = "alert")
+        int clearMinutes = 1, Consequence consequence = Consequence.Incident, string item = "alert", ConditionScope? scope = null)
     {
         Rows.Add(new ConditionRule(kind, group, harm, TimeSpan.FromSeconds(holdSeconds), evidence, remedy)
         {
@@ -270,6 +290,7 @@ internal static class ConditionTable
             Clear = TimeSpan.FromMinutes(clearMinutes),
             Consequence = consequence,
             ItemKind = item,
+            Scope = scope ?? ConditionScope.All,
         });
         return Rows[^1];
     }

@@ -26,7 +26,7 @@ internal enum TimelineEventKind
     [JsonStringEnumMemberName("full-sync")]
     FullSync,
 
-    /// <summary>A shard got another primary or leader without a plan.</summary>
+    /// <summary>A shard got another primary, or elected a leader after losing one.</summary>
     [JsonStringEnumMemberName("failover")]
     Failover,
 
@@ -43,6 +43,10 @@ internal enum TimelineEventKind
     /// <summary>A silence, an acknowledgement or a pause of rebalancing.</summary>
     [JsonStringEnumMemberName("operator")]
     Operator,
+
+    /// <summary>One of our nodes handed shards to another without a plan, as when it stops or a preferred leader returns.</summary>
+    [JsonStringEnumMemberName("leader-change")]
+    LeaderChange,
 }
 
 /// <summary>Something that happened at one moment of model time.</summary>

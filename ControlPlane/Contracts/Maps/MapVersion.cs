@@ -35,4 +35,8 @@ internal enum MapChangeKind
 /// <param name="Plan">The id of the plan that asked for it; null for failovers, leader balancing and other tools' own moves.</param>
 internal sealed record MapChange(
     MapChangeKind Kind, ShardId From, ShardId To, string FromNode, string ToNode, ImmutableArray<SegmentId> Segments, SlotSet Slots,
-    string? Plan);
+    string? Plan)
+{
+    /// <summary>The former leader had not failed. Valkey and Redis do not tell, nor do the records of older releases.</summary>
+    public bool IsHandover { get; init; }
+}

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Agents.Core;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -47,7 +48,7 @@ internal sealed partial class AgentFleet(
     /// <summary>Looks at all nodes once. Null, or why this data folder cannot serve the cluster that was found.</summary>
     public async Task<string?> PollAsync(CancellationToken cancellation)
     {
-        var (addresses, settledBefore) = (Addresses(), Volatile.Read(ref settled));
+        var (addresses, settledBefore, askedAt) = (Addresses(), Volatile.Read(ref settled), realTime.GetUtcNow());
         var answers = await Task.WhenAll(addresses.Select(a => client.GetAsync<NodeState>(a, AdminRoutes.State, cancellation)));
         var answering = addresses.Where((_, i) => answers[i] is not null).ToList();
 
@@ -72,7 +73,7 @@ internal sealed partial class AgentFleet(
             var now = realTime.GetUtcNow();
             foreach (var answer in answers.OfType<NodeState>().Where(a => a.Status?.Use is not null && !a.Status.Replicas.IsDefault))
             {
-                heard[answer.Node] = new Heard(now, answer.Version ?? "", answer.Status, answer.Gossip.IsDefault ? [] : answer.Gossip);
+                heard[answer.Node] = Heard.Polled(heard.GetValueOrDefault(answer.Node), answer, askedAt, now);
             }
 
             // A node that lags behind must not turn the map back.
@@ -104,12 +105,16 @@ internal sealed partial class AgentFleet(
     }
 
     /// <summary>Takes what a node says of itself in a report.</summary>
-    public void Reported(LoadReport report)
+    public void Reported(LoadReport report, NodeReading? reading = null)
     {
         lock (gate)
         {
             var last = heard.GetValueOrDefault(report.Node);
-            heard[report.Node] = new Heard(realTime.GetUtcNow(), last?.Version ?? "", report.Status, last?.Gossip ?? []);
+            heard[report.Node] = new Heard(realTime.GetUtcNow(), last?.Version ?? "", report.Status, last?.Gossip ?? [])
+            {
+                Reading = reading,
+                ReportedAt = realTime.GetUtcNow(),
+            };
             Rebuild_NeedsLock(realTime.GetUtcNow());
         }
 

@@ -1,12 +1,13 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;
 
 /// <summary>Looks at the nodes in turn, and opens the intake when the cluster is known.</summary>
 internal sealed partial class AgentFleetDriver(
-    AgentFleet fleet, ILoadSink intake, FleetOptions options, IHostApplicationLifetime lifetime,
+    AgentFleet fleet, AgentMeters meters, ILoadSink intake, FleetOptions options, IHostApplicationLifetime lifetime,
     TimeProvider realTime, ILogger<AgentFleetDriver> log) : BackgroundService
 {
     private readonly SemaphoreSlim wanted = new(0, 1);
@@ -26,7 +27,7 @@ internal sealed partial class AgentFleetDriver(
 
     private async Task WorkAsync(CancellationToken stopping)
     {
-        intake.Taken += fleet.Reported;
+        intake.Taken += OnReport;
         fleet.PollWanted += OnWanted;
         try
         {
@@ -34,7 +35,7 @@ internal sealed partial class AgentFleetDriver(
         }
         finally
         {
-            intake.Taken -= fleet.Reported;
+            intake.Taken -= OnReport;
             fleet.PollWanted -= OnWanted;
         }
     }
@@ -75,6 +76,8 @@ internal sealed partial class AgentFleetDriver(
             await wanted.WaitAsync(TimeSpan.FromMilliseconds(options.PollMs), stopping);
         }
     }
+
+    private void OnReport(LoadReport report) => fleet.Reported(report, meters.Take(report));
 
     private void OnWanted()
     {

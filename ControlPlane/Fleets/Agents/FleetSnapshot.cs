@@ -1,13 +1,30 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Agents.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;
 
 /// <summary>What a node last said of itself, and when (real time).</summary>
-internal sealed record Heard(DateTimeOffset At, string Version, NodeStatus Status, ImmutableArray<GossipView> Gossip);
+internal sealed record Heard(DateTimeOffset At, string Version, NodeStatus Status, ImmutableArray<GossipView> Gossip)
+{
+    /// <summary>The account of a node that answers polls but sends no reports counts for this long.</summary>
+    private static readonly TimeSpan ReadingKept = TimeSpan.FromSeconds(30);
+
+    public NodeReading? Reading { get; init; }
+
+    public DateTimeOffset ReportedAt { get; init; }
+
+    /// <summary>A poll ends when its slowest node has timed out, so a report that arrived meanwhile is newer than its answer.</summary>
+    public static Heard Polled(Heard? last, NodeState answer, DateTimeOffset askedAt, DateTimeOffset now) => new(
+        now, answer.Version ?? "", last?.ReportedAt > askedAt ? last.Status : answer.Status, answer.Gossip.IsDefault ? [] : answer.Gossip)
+    {
+        Reading = now - last?.ReportedAt < ReadingKept ? last!.Reading : null,
+        ReportedAt = last?.ReportedAt ?? default,
+    };
+}
 
 /// <summary>Builds the fleet's snapshot from what single nodes said.</summary>
 internal static class FleetSnapshot
@@ -27,6 +44,7 @@ internal static class FleetSnapshot
         IReadOnlyList<ReplicaChangeStatus>? changes = null, IReadOnlyDictionary<NodeId, NodeIntegrity>? integrity = null)
     {
         var nodes = cluster.Members.OrderBy(m => m.Name, StringComparer.Ordinal).ThenBy(m => m.Id).Select(m => Node(m, heard, now, aliveFor)).ToList();
+        nodes = nodes.ConvertAll(node => NodeAccounts.AddTo(node, heard.GetValueOrDefault(node.Id)?.Reading));
         nodes = EffectiveCapacity.Apply(nodes, node => heard.GetValueOrDefault(node.Id)?.Status.Measured);
         var state = new FleetState(
             cluster.ClusterId, cluster.Map, nodes, cluster.Limits, cluster.Halted, cluster.HaltedBy, cluster.MetaLeader,

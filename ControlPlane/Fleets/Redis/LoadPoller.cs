@@ -63,7 +63,7 @@ internal sealed partial class LoadPoller(
         disturbed.Clear();
         await finder.TurnAsync(view, Busiest, cancellation);
         var stored = groups.Stored();
-        polled.ForEach(p => meters[p.Server.Id].Memory.Add(p.Server, [.. stored[p.Shard.Primary.Name]]));
+        polled.ForEach(p => meters[p.Server.Id].Memory.Add(MemoryAccount.Read(p.Server, [.. stored[p.Shard.Primary.Name]])));
         var reports = meters.Where(m => m.Value.Report is not null).ToDictionary(m => m.Key, m => m.Value.Report!);
         return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports, Busiest))
         {

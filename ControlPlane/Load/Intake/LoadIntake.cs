@@ -81,6 +81,12 @@ internal sealed class LoadIntake(
         }
 
         report = options.NoKeyNames ? report with { Samples = [] } : report;
+        if (report.Status.Account is { } account)
+        {
+            account = options.NoKeyNames ? account with { Slow = [.. account.Slow.Select(work => work with { Key = null })] } : account;
+            report = report with { Status = report.Status with { Account = account, Use = account.Memory.Counted(report.Status.Use) } };
+        }
+
         var key = (report.Node.ToString(), report.Boot.ToString("x16", System.Globalization.CultureInfo.InvariantCulture));
         if (!TryTake(key, report.Sequence, now))
         {
@@ -174,10 +180,12 @@ internal sealed class LoadIntake(
         load.Add(options.CountsRequestsOnly ? WithoutOverhead(report) : report, slice, isSaturated);
     }
 
-    private static LoadReport WithoutOverhead(LoadReport report)
+    /// <summary>A report as the demo counts it.</summary>
+    internal static LoadReport WithoutOverhead(LoadReport report)
     {
         var millicores = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
-        return report with { Status = report.Status with { Use = report.Status.Use with { CpuMillicores = millicores } } };
+        var account = report.Status.Account is { } own ? own with { KeylessMicros = new Dictionary<string, long>() } : null;
+        return report with { Status = report.Status with { Use = report.Status.Use with { CpuMillicores = millicores }, Account = account } };
     }
 
     private LoadReport AtOurTime(LoadReport report, long now)

@@ -18,6 +18,13 @@ internal static class ReportCheck
             return "status is missing or incomplete.";
         }
 
+        if (report.Status.Account is { } account
+            && (account is not { KeylessMicros: not null, Slow: not null, Memory: not null, Keys: not null, Clients.Errors: not null }
+                || account.Slow.Any(work => work?.Command is null)))
+        {
+            return "status.account is incomplete.";
+        }
+
         if (report.Segments.IsDefault || report.Samples.IsDefault)
         {
             return "segments and samples must be arrays.";

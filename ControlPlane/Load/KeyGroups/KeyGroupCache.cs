@@ -37,6 +37,8 @@ internal sealed class KeyGroupCache
     private readonly KeptAnswer<List<HotSlot>> hottest;
     private readonly KeptAnswer<ILookup<string, MemoryCause>> stored;
     private readonly Dictionary<NodeId, SlotMeans> primaries = [];
+    private readonly ReportIntervals intervals = new();
+    private readonly KeptAnswer<List<KeyCell>> lately;
     private readonly LoadIntake intake;
     private readonly IFleet fleet;
     private readonly IntakeOptions options;
@@ -50,6 +52,7 @@ internal sealed class KeyGroupCache
     {
         (this.intake, this.fleet, this.options, this.time, report) = (intake, fleet, options, time, new(time, TimeSpan.FromSeconds(2)));
         (snapshot, hottest, stored) = (new(time, RecentFor), new(time, RecentFor), new(time, RecentFor));
+        lately = new(time, TimeSpan.FromSeconds(2));
         intake.Taken += Take;
     }
 
@@ -93,6 +96,14 @@ internal sealed class KeyGroupCache
     public ILookup<string, MemoryCause> Stored() => stored.Get([Snapshot()], () => Snapshot().GroupBy(cell => cell.Node)
         .SelectMany(node => StoredKeys.Of([.. node]), (node, part) => (node.Key, part)).ToLookup(found => found.Key, found => found.part));
 
+    /// <summary>The same for all replicas of one of our nodes, up to two seconds old.</summary>
+    public IReadOnlyList<MemoryCause> StoredOn(NodeId node)
+    {
+        var map = fleet.State.Map;
+        var held = map.Shards.Where(shard => shard.Replicas.Contains(node)).Select(shard => shard.Id).ToHashSet();
+        return StoredKeys.Of(lately.Get([], Snapshot).FindAll(cell => held.Contains(map.Owners[cell.Segment])));
+    }
+
     /// <summary>The cells of each node whose sample is missing or outdated: the busiest, then the largest.</summary>
     public ILookup<string, int> Due(int perNode)
     {
@@ -103,7 +114,7 @@ internal sealed class KeyGroupCache
             {
                 return cells.GetValueOrDefault(cell.Slot ?? cell.Segment) is not { } known
                     || now - known.SampledAt > SampleKept || cell.Keys > 2 * known.SampledKeys
-                    || Math.Abs(cell.Bytes - known.SampledBytes) > known.SampledBytes / 4 || BusyKeysOf(cell).Except(known.Asked).Any();
+                    || known.HasChanged(cell.Bytes) || BusyKeysOf(cell).Except(known.Asked).Any();
             }
         }
 
@@ -169,10 +180,11 @@ internal sealed class KeyGroupCache
         var state = fleet.State;
         lock (gate)
         {
+            var interval = taken.Status.Account is null ? taken : intervals.Add(taken, state.Map);
             version = taken is { Polled.Slots: [], Samples: [] } ? version : new object();
-            if (taken.Polled is { Slots: [_, ..] } polled)
+            if (interval is { Polled: { Slots: [_, ..] } polled })
             {
-                TakeSlots_NeedsLock(taken, polled);
+                TakeSlots_NeedsLock(interval, polled);
             }
 
             // A name that was cut hashes to another slot.
@@ -221,6 +233,7 @@ internal sealed class KeyGroupCache
         {
             var node = leaders.GetValueOrDefault(state.Map.Owners[segment]);
             var last = newest.GetValueOrDefault(state.Map.Owners[segment]);
+            var isStale = slot is null ? cell?.HasChanged(bytes) == true : keys != cell!.SampledKeys;
             var served = node is { Health: NodeHealth.Dead } ? 0 : millicores;
             return new KeyCell(slot, segment, node?.Member.Name ?? "", node?.Member.Capacity.CpuMillicores ?? 0, served, keys, bytes)
             {
@@ -229,9 +242,9 @@ internal sealed class KeyGroupCache
                 Stored = cell?.Stored ?? [],
                 Requested = cell?.EvidenceAt(now) ?? [],
                 Usual = cell?.Usual,
-                IsStale = slot is not null && keys != cell!.SampledKeys,
-                IsRecent = last is null || (last.SampledAt - cell!.SampledAt < RecentFor
-                    && Math.Abs(last.SampledDataset - cell.SampledDataset) <= RecentChange * last.SampledDataset),
+                IsStale = isStale,
+                IsRecent = last is null ? !isStale : last.SampledAt - cell!.SampledAt < RecentFor
+                    && Math.Abs(last.SampledDataset - cell.SampledDataset) <= RecentChange * last.SampledDataset,
             };
         }
 
@@ -241,7 +254,10 @@ internal sealed class KeyGroupCache
         KeyCell OfSegment(int segment)
         {
             live.Levels.TryGet(segment, out var keys, out var bytes);
-            return Of(null, segment, cpu[segment] > 0 ? cpu[segment] : 0, keys, bytes, cells.GetValueOrDefault(segment));
+            var cell = cells.GetValueOrDefault(segment);
+            var hasMean = cell?.Usual is not null && leaders.GetValueOrDefault(state.Map.Owners[segment])?.Account is not null;
+            var millicores = hasMean ? cell!.Load.Millicores : cpu[segment];
+            return Of(null, segment, millicores > 0 ? millicores : 0, keys, bytes, cell);
         }
 
         lock (gate)
@@ -286,6 +302,8 @@ internal sealed class KeyGroupCache
         public KeyMix[] Hot { get; set; } = [];
 
         public DateTimeOffset HotAt { get; set; }
+
+        public bool HasChanged(long bytes) => Math.Abs(bytes - SampledBytes) > SampledBytes / 8;
 
         /// <summary>Whose its requests are, by the newer of a search and a sample of requests.</summary>
         public KeyMix[] EvidenceAt(DateTimeOffset now)

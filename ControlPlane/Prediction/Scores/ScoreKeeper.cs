@@ -203,7 +203,7 @@ internal sealed class ScoreKeeper(
             Split = n.Account?.Split ?? LoadSplit.Counters,
             IsMostlyKeyless = n.Account?.IsMostlyKeyless(n.Member.Capacity) == true,
             IsThrottled = n.Account?.Limits.Cpu == LimitSource.Measured,
-            ReadShare = n.Account?.Cpu is { Slots: > 0 } cpu ? cpu.Slots / (cpu.Slots + cpu.Replication) : 0,
+            ReadShare = n.Account is { LeadsAndFollows: false, Cpu: { Slots: > 0 } cpu } ? cpu.Slots / (cpu.Slots + cpu.Replication) : 0,
             Host = n.Host,
             Shared = n.Account?.Limits.Shared ?? [],
         }).ToList();

@@ -32,7 +32,6 @@ internal sealed partial class ServerRecorder(
 
     private static readonly TimeSpan CausesPeriod = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<NodeId, ulong> boots = [];
     private readonly List<ServerFrame> pending = [];
     private Dictionary<string, ProcessMark>? marks;
     private List<ServerExplanation> causes = [];
@@ -71,7 +70,6 @@ internal sealed partial class ServerRecorder(
     private async Task WorkAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Period, realTime);
-        intake.Taken += OnReport;
         try
         {
             while (await timer.WaitForNextTickAsync(stopping))
@@ -82,19 +80,6 @@ internal sealed partial class ServerRecorder(
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             await SaveAsync(CancellationToken.None);
-        }
-        finally
-        {
-            intake.Taken -= OnReport;
-        }
-    }
-
-    // Our nodes draw a boot number at each start.
-    private void OnReport(LoadReport report)
-    {
-        if (fleet.Capabilities is { ServesClients: true, HasPrimaries: false })
-        {
-            boots[report.Node] = report.Boot;
         }
     }
 
@@ -128,14 +113,14 @@ internal sealed partial class ServerRecorder(
         return events;
     }
 
-    private ProcessMark? MarkOf(FleetNode node)
+    private static ProcessMark? MarkOf(FleetNode node)
     {
         if (node.Vitals is { } vitals)
         {
             return new ProcessMark(node.RunId, vitals.FullSyncs);
         }
 
-        return boots.TryRemove(node.Id, out var boot) ? new ProcessMark($"{boot:x}", 0) : null;
+        return node is { Account: null, RunId.Length: > 0 } ? new ProcessMark(node.RunId, 0) : null;
     }
 
     // Under a fast clock, one reading covers several minutes.

@@ -73,7 +73,7 @@ internal static class KeySampleEndpoint
         return keys;
     }
 
-    private static SampledKey Weigh(SegmentTable table, ReadOnlySpan<byte> key)
+    internal static SampledKey Weigh(SegmentTable table, ReadOnlySpan<byte> key)
     {
         var pages = table.TryGet(key, out var value) && CollectionValue.HasPages(value) ? CollectionValue.Read(value.Bytes).PageBytes : 0;
         return new SampledKey(KeyName.Of(key), key.Length + value.Bytes.Length + pages);

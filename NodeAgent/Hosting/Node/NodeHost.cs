@@ -48,7 +48,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         this.isOld = isOld;
         (this.options, this.store, this.knowledge, this.membership, this.hub, this.log) = (options, store, knowledge, membership, hub, log);
         var loopOptions = new RaftLoopOptions { TickMs = options.TickMs, ElectionTicks = options.ElectionTicks };
-        writer = new StoreWriter(store, loopOptions, time);
+        writer = new StoreWriter(store, loopOptions, load.Work, time);
         services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes) { Clock = time };
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
         stalls = new StallWatch(Loop, options.TickMs, () => Broadcast(PeerFrameKind.Stalled));

@@ -54,7 +54,7 @@ internal static class NodeRegistration
             options, store, p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<PeerHub>(),
             p.GetRequiredService<ILoadRecorder>(), p.GetRequiredService<ICommandExecutor>(), p.GetRequiredService<ClusterClock>(), p.GetRequiredService<ILogger<NodeHost>>(),
             p.GetRequiredService<LifeMark>().IsOld))
-        .AddSingleton<IStatusSource, NodeStatusSource>()
+        .AddSingleton<AccountReader>().AddSingleton<IStatusSource, NodeStatusSource>()
         .AddSingleton<IAdminBackend>(p => new AdminBackend(
             p.GetRequiredService<NodeHost>(), p.GetRequiredService<NodeHealthMonitor>(), p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<IStatusSource>(),
             p.GetRequiredService<ILoadView>(), p.GetRequiredService<IMigrationView>(), p.GetRequiredService<ReplicaDriver>(), p.GetRequiredService<AntiEntropyDriver>(), store.Identity.Boot, options.Name, p.GetRequiredService<TimeProvider>()))

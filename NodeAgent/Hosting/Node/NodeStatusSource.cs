@@ -12,7 +12,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>What the node says of itself in its reports, its gossip and on its admin port.</summary>
-internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations, CapacityMeter capacity, MigrationOptions options) : IStatusSource
+internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations, CapacityMeter capacity, MigrationOptions options, AccountReader accounts) : IStatusSource
 {
     /// <inheritdoc/>
     public string ClusterId => host.Genesis?.ClusterId ?? "";
@@ -31,6 +31,9 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
         Measured = capacity.Latest,
         Evicts = EvictionPolicy.EvictsAtLimit(clients.Config.Word("maxmemory-policy"), clients.Config.Number("maxmemory"), clients.Stats.CountEvicted()),
     };
+
+    /// <inheritdoc/>
+    public NodeAccount Account(LoadView bucket, IReadOnlyList<SlowTally> slow) => accounts.Read(bucket, slow);
 
     /// <inheritdoc/>
     public IReadOnlyList<SegmentHolding> Holdings()
@@ -64,7 +67,10 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
     /// <summary>Numbers are read while the loop changes them: each is right, together they may be of two moments.</summary>
     private static ReplicaStatus Replica(ShardReplica shard) => new(
         shard.Shard, shard.ServingTerm != 0 ? ReplicaRole.Leader : Role(shard.Core.Role), shard.Core.Term, shard.Leader, shard.Core.Commit, shard.Applied,
-        shard.Log.FirstIndex, shard.Log.LastIndex);
+        shard.Log.FirstIndex, shard.Log.LastIndex)
+    {
+        FailedOver = shard.ServingTerm != 0 ? shard.Core.HasLostLeader : null,
+    };
 
     private static ReplicaRole Role(RaftRole role) => role switch
     {

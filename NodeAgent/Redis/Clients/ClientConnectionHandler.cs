@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
 
@@ -21,6 +22,9 @@ internal sealed class ClientConnectionHandler(ClientServices services) : Connect
         }
 
         services.Stats.Connected();
+
+        // No timer sees the accepting and closing of a socket, which cost about as much as this many requests.
+        services.Load.Work.Add(NodeWork.Connections, 0, 8);
         try
         {
             // A server that stops asks first: then the connection ends behind the commands that are on their way.

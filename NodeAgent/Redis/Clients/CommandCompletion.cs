@@ -2,6 +2,7 @@ using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Commands.Server.Statistics;
 using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
 
@@ -98,6 +99,13 @@ internal sealed class CommandCompletion(ClientServices services, ClientSession s
     /// <param name="endedAt">A timestamp from the command's end, or 0 if there is none.</param>
     public ClientStep Finish(long endedAt = 0)
     {
+        // A read has its timestamp, and is charged to its segment.
+        if (endedAt == 0 && KeylessName(output.Buffer.Peek(mark)) is { } name)
+        {
+            endedAt = services.Clock.GetTimestamp();
+            services.Load.Work.Add(name, Charge(endedAt), 1);
+        }
+
         Trace.Replied(pending.Spec, pending.Refusal is not null, output.Buffer.Peek(mark), endedAt);
         if (session.Replies is ReplyMode.Off or ReplyMode.Skipping)
         {
@@ -133,5 +141,21 @@ internal sealed class CommandCompletion(ClientServices services, ClientSession s
         {
             session.LastCommand = spec.Name;
         }
+    }
+
+    // Null for what is charged to a segment.
+    private string? KeylessName(ReadOnlySpan<byte> reply)
+    {
+        if (pending.Spec is not { } spec || pending.Refusal is not null)
+        {
+            return NodeWork.Rejected;
+        }
+
+        if (reply.StartsWith("-MOVED "u8))
+        {
+            return NodeWork.Redirects;
+        }
+
+        return spec.IsKeyless ? spec.Name : null;
     }
 }

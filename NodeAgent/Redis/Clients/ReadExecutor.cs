@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
@@ -134,7 +135,13 @@ internal sealed class ReadExecutor(
     {
         var load = services.Load;
         var ticks = reads.CheckedAt - completion.StartedAt;
-        load.Served(segment, isWrite: false, bytesIn, bytesOut, completion.Charge(reads.CheckedAt), ticks);
+        var cpuTicks = completion.Charge(reads.CheckedAt);
+        load.Served(segment, isWrite: false, bytesIn, bytesOut, cpuTicks, ticks);
+        if (cpuTicks >= WorkLog.SlowTicks)
+        {
+            load.Work.AddSlow(spec.Name, args[pending.FirstKey], cpuTicks);
+        }
+
         if (load.WantsSample)
         {
             load.Sample(args[0], segment, args[pending.FirstKey], session.Id);

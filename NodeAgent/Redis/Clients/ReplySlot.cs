@@ -1,4 +1,5 @@
 using System.Text;
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
@@ -128,6 +129,11 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
         if (WasApplied)
         {
             services.Load.Served(Segment, isWrite, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);
+            if (CpuTicks >= WorkLog.SlowTicks)
+            {
+                var isKeySecond = Spec.FirstKey == 1 && !Command.IsEmpty;
+                services.Load.Work.AddSlow(Spec.Name, isKeySecond ? CommandEncoder.SecondArgument(Command.Span) : [], CpuTicks);
+            }
         }
     }
 

@@ -62,6 +62,9 @@ internal sealed class ClientServices(
 
     public Jobs.JobWorkers Workers => workers ?? LazyInitializer.EnsureInitialized(ref workers, () => new Jobs.JobWorkers(this));
 
+    /// <summary>The memory of the Lua heaps. Reading it starts no worker.</summary>
+    public long ScriptBytes => workers?.LuaBytes ?? 0;
+
     public Scripts.ScriptCache Scripts { get; } = new(clock);
 
     /// <summary>Fetches missing scripts from the other members. Set before the first client connects.</summary>

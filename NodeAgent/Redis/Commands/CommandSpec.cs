@@ -118,6 +118,9 @@ internal sealed class CommandSpec
     /// <summary>Identifies the row in the statistics of this process.</summary>
     public int Number { get; } = Server.Statistics.CommandStats.NextNumber();
 
+    /// <summary>Its work belongs to no key. That of a transaction belongs to the keys of its commands.</summary>
+    public bool IsKeyless => FirstKey == 0 && MovableKeys is null && Job is null && Group != "transactions";
+
     public bool Has(CommandFlags flags) => (Flags & flags) == flags;
 
     /// <summary>Whether a call with that many arguments is right.</summary>

@@ -3,6 +3,7 @@ using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Redis.Eviction;
 
@@ -46,6 +47,7 @@ internal sealed class Evictor(IGroupHost host, Random random)
             var (shard, segment) = segments[table];
 
             // Past admission, whose queue may be waiting for this very deletion.
+            shard.Work.Add(NodeWork.Eviction, 0, 1);
             new ShardProposal(shard, ShardEntryKind.Command, segment.Id, Deletion(key, policy), batch).Propose(host.Loop.Now);
         }
 

@@ -2,6 +2,7 @@ using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Drivers;
 
@@ -26,6 +27,7 @@ internal sealed class ShardLeading(MigrationDriver driver, ShardReplica replica)
     {
         if (core is not null)
         {
+            using var timed = replica.Work.Time(NodeWork.Migrations);
             core.OnMessage(message, driver.NowMicros);
             driver.StepFirst(replica);
         }
@@ -71,6 +73,7 @@ internal sealed class ShardLeading(MigrationDriver driver, ShardReplica replica)
             return;
         }
 
+        using var timed = core.IsBusy ? replica.Work.Time(NodeWork.Migrations) : default;
         var micros = driver.NowMicros;
         if (core.IsBusy && now - tickedAt >= BusyTickMs)
         {

@@ -2,6 +2,7 @@ using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store.Failpoints;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
@@ -101,6 +102,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
 
         while (ahead < services.Options.CheckpointBytesAhead && todo.TryDequeue(out var segment))
         {
+            using var timed = replica.Work.Time(NodeWork.Checkpoints);
             Write(replica.Encode(segment, services.Options.CheckpointPieceBytes));
         }
 

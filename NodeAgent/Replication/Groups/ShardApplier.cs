@@ -5,6 +5,7 @@ using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store.Failpoints;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
@@ -74,7 +75,7 @@ internal sealed class ShardApplier(ShardReplica replica, ShardServices services)
         if (proposal is null && locked.Count == 1 && result.Outcome != ApplyOutcome.Nothing)
         {
             var ended = services.Time.GetTimestamp();
-            services.Load.Followed(result.Segment, ProcessorTime.Of(ended - began));
+            Charge(result, ProcessorTime.Of(ended - began));
             followedAt = result.Kind == ShardEntryKind.Command ? ended : 0;
         }
 
@@ -85,6 +86,17 @@ internal sealed class ShardApplier(ShardReplica replica, ShardServices services)
         }
 
         return result;
+    }
+
+    private void Charge(in ApplyResult result, long ticks)
+    {
+        if (result.Kind is ShardEntryKind.Command or ShardEntryKind.Flush or ShardEntryKind.Repair)
+        {
+            services.Load.Followed(result.Segment, ticks);
+            return;
+        }
+
+        services.Load.Work.Add(result.Kind == ShardEntryKind.Expire ? NodeWork.Expiry : NodeWork.Migrations, ticks, 1);
     }
 
     /// <summary>Commands need none of this: they change no ownership, and migrations take their effects from the table.</summary>

@@ -5,6 +5,7 @@ using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
@@ -78,6 +79,7 @@ internal sealed partial class ShardReplica
             return false;
         }
 
+        using var timed = Work.Time(NodeWork.Migrations);
         var tables = new Dictionary<SegmentId, (SnapshotPart Part, SegmentTable? Table)>();
         foreach (var part in parts)
         {
@@ -231,6 +233,7 @@ internal sealed partial class ShardReplica
             return;
         }
 
+        using var timed = Work.Time(NodeWork.Expiry);
         expiryPace ??= new ExpiryPace(services.Options.ExpirePerTick, services.Options.MaxExpirePerTick);
         var limit = expiryPace.PerTick;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ShardConsole.NodeAgent.Coordination.Clocks;
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
@@ -77,6 +78,8 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
     /// <inheritdoc/>
     public TimeSpan? Following => loop.Now is var now && now < Volatile.Read(ref heardUntil) ? TimeSpan.FromMilliseconds(now - Volatile.Read(ref followingSince)) : null;
+
+    public WorkLog Work => services.Load.Work;
 
     /// <summary>Clients' writes pass through it first.</summary>
     public WriteAdmission Admission { get; }

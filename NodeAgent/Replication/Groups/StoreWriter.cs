@@ -1,6 +1,8 @@
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
@@ -8,7 +10,7 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// The one thread that commits: everything that all groups owe goes into one transaction with one fsync. A full disk is tried again until there is
 /// room, with nothing acknowledged meanwhile; any other failure is final.
 /// </summary>
-internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, TimeProvider time) : IBatchWriter, IDisposable
+internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, WorkLog work, TimeProvider time) : IBatchWriter, IDisposable
 {
     private readonly StoreBatch batch = new();
     private readonly object gate = new();
@@ -90,7 +92,15 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
             }
 
             var began = time.GetTimestamp();
+            var stepBytes = steps.Count > 0 ? steps.Sum(static step => step.Bytes) : 0;
+            var worked = stepBytes > 0 ? ProcessorTime.ThreadTicks() : 0;
             var failure = FillAndCommit();
+            if (stepBytes > 0)
+            {
+                var share = Math.Min(1, stepBytes / Math.Max(1.0, batch.Bytes));
+                work.Add(NodeWork.Checkpoints, (long)(share * (ProcessorTime.ThreadTicks() - worked)), 0);
+            }
+
             Commits++;
             Bytes += batch.Bytes;
             batch.Clear();

@@ -132,7 +132,7 @@ internal sealed class ModelValkey : IModelCluster, IMemberControl, IDiagnosis, I
                 await services.GetRequiredService<ILoadSink>().AcceptAsync(reports[server.Id], default);
             }
 
-            meter.Memory.Add(server, [.. stored[shard.Primary.Name]]);
+            meter.Memory.Add(MemoryAccount.Read(server, [.. stored[shard.Primary.Name]]));
             readings[server.Id] = new(meter.Cpu, meter.Split, null, new RoundTrip(0.2, 1), [], null, meter.Memory.Latest, null);
         }
 

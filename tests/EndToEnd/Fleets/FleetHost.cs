@@ -115,22 +115,27 @@ public sealed class AgentFleetHost() : FleetHost("LocalCluster:Nodes=3", "LocalC
 public sealed class SimulatedFleetHost() : FleetHost(
     "Fleet:Kind=simulated", "Simulated:Nodes=3", "Simulated:Segments=64", "Simulated:Days=1", "Simulated:NodeGigabytes=0.01");
 
-public sealed class ValkeyFleetHost() : FleetHost("Fleet:Kind=redis", "Redis:AllowMoves=true", "Redis:PollMs=250")
+public sealed class ValkeyFleetHost() : EngineFleetHost(Engine.Valkey);
+
+public sealed class RedisFleetHost() : EngineFleetHost(Engine.Redis8);
+
+public abstract class EngineFleetHost(Engine engine) : FleetHost("Fleet:Kind=redis", "Redis:AllowMoves=true", "Redis:PollMs=250")
 {
     private EngineCluster? cluster;
 
     public override string? Missing =>
-        EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Linux and Valkey 9. See docs/design/testing.md." : null;
+        EnginePrograms.Find(engine) is null ? $"This suite needs Linux and {engine}. See docs/design/testing.md." : null;
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         await (cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+        GC.SuppressFinalize(this);
     }
 
     protected override async Task<string[]> StartClusterAsync()
     {
-        cluster = await EngineCluster.StartAsync(Engine.Valkey);
+        cluster = await EngineCluster.StartAsync(engine);
         return [$"Redis:Seeds={cluster.A.Name}"];
     }
 }

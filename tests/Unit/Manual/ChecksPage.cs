@@ -17,14 +17,15 @@ internal static class ChecksPage
 
     private const string Conditions = """
         This table decides the [cluster status](../operations/monitoring.md#cluster-status), "Action required" and
-        [incidents](../operations/monitoring.md#incidents), on every kind of cluster. Times are real time. Whatever sets the status to
+        [incidents](../operations/monitoring.md#incidents). "Nodes" are our own. Times are real time. Whatever sets the status to
         `down` is critical, and opens within 10 s. A notice is listed, but sends no message. "Just" means within the last 20 s.
         """;
 
     public static string Generate() => new Markdown("Checks and conditions")
         .Add("## Moves").Add(Moves).Table(["id", "when", "check", "otherwise"], MoveChecks.All.Select(Row))
         .Add("## Server conditions").Add(Conditions)
-        .Table(["kind", "holds if", "status", "result", "after", "ends after", "group", "remedy"], ConditionTable.All.Select(Row))
+        .Table(
+            ["kind", "holds if", "status", "result", "after", "ends after", "group", "remedy", "engines"], ConditionTable.All.Select(Row))
         .ToString();
 
     private static string[] Row(MoveCheck check) =>
@@ -34,6 +35,7 @@ internal static class ChecksPage
     [
         Code(rule.Kind), rule.Evidence, StatusOf(rule.Harm), ResultOf(rule), Length(rule.Hold),
         rule.Consequence == Consequence.Acknowledgement ? "acknowledgement" : Length(rule.Clear), Show.Word(rule.Group), rule.Remedy,
+        rule.Scope == ConditionScope.All ? "All" : $"{rule.Scope.Engines}. {rule.Scope.WhyNot}.",
     ];
 
     private static string Length(TimeSpan time) => time is { Seconds: 0, Minutes: > 0 } ? $"{time.Minutes} min" : $"{time.TotalSeconds} s";

@@ -16,7 +16,7 @@ internal static class TimelineCharts
 
     /// <summary>The leading chart first. Only it has the events and the labels.</summary>
     /// <param name="placeOf">The place of a server among all, which decides its colour.</param>
-    public static List<TimelineChart> Of(TimelineView view, Incident? focus, bool hasPrimaries, Func<string, int> placeOf)
+    public static List<TimelineChart> Of(TimelineView view, Incident? focus, Func<string, int> placeOf)
     {
         // The mean of an hour would hide an overload of minutes.
         var (showsPeaks, step) = (view.StepSeconds > 300, Show.Seconds(view.StepSeconds));
@@ -24,7 +24,7 @@ internal static class TimelineCharts
         [
             ("CPU", showsPeaks ? $"highest in {step}" : $"mean of {step}", "percent", server => showsPeaks ? server.PeakCpu : server.Cpu),
             ("Memory", "of the limit", "percent", server => server.Memory),
-            ("Latency", hasPrimaries ? "round trip, ms" : "p99, ms", "ms", server => server.LatencyMs),
+            ("Latency", "round trip, ms", "ms", server => server.LatencyMs),
             ("Errors", "a second", "rate", server => server.ErrorsPerSecond),
         ];
         if (focus?.Group == CauseGroup.Memory)
@@ -81,6 +81,7 @@ internal static class TimelineCharts
     private static List<ChartMark> MarksOf(TimelineView view) =>
     [
         .. view.Events.Where(e => e is { PlanState: null or PlanState.Running, Kind: not TimelineEventKind.Operator })
+            .Where(e => e.Kind != TimelineEventKind.LeaderChange)
             .DistinctBy(e => (e.Kind, e.At.ToUnixTimeSeconds() / view.StepSeconds)).Take(MaxMarks)
             .Select(e => new ChartMark(e.At.ToUnixTimeMilliseconds(), TimelineEntry.NameOf(e.Kind), e.Plan is null ? "text3" : "after")),
     ];

@@ -18,6 +18,7 @@ internal sealed record TimelineEntry(DateTimeOffset At, string Kind, string Tone
     public static string NameOf(TimelineEventKind kind) => kind switch
     {
         TimelineEventKind.FullSync => "full sync",
+        TimelineEventKind.LeaderChange => "leader change",
         TimelineEventKind.OutsideMove => "outside move",
         _ => Show.Word(kind),
     };

@@ -83,7 +83,7 @@ public sealed partial class TimelinePage
         range = TimelineRange.Of(From, To, Hours, report?.Incident, now);
         view = await Past.ReadAsync(range.From, range.To, Server, cancellation);
         entries = TimelineEntry.Of(view);
-        charts = TimelineCharts.Of(view, report?.Incident, Can.HasPrimaries, PlaceOf);
+        charts = TimelineCharts.Of(view, report?.Incident, PlaceOf);
         if (loadedAddress != address)
         {
             loadedAddress = address;

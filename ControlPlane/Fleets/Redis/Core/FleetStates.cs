@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -59,7 +60,8 @@ internal static class FleetStates
                let reading = readings.Servers.GetValueOrDefault(s.Id)
                let ceiling = record.Ceilings.GetValueOrDefault(s.Id)
                let own = limits.Of(s, ceiling)
-               let account = AccountOf(s, own.Sources, reading)
+               let polled = AccountOf(s, own.Sources, reading)
+               let account = reading?.Cpu?.AddTo(polled) ?? polled
                select NodeOf(s, shardOf.GetValueOrDefault(s.Id), UseOf(s), own.Capacity, view.At) with
                {
                    Account = account,
@@ -119,16 +121,8 @@ internal static class FleetStates
 
     private static ServerAccount AccountOf(Server server, LimitSources limits, ServerReading? reading) => new(server.Host, limits)
     {
-        Cpu = reading?.Cpu?.Parts,
-        LastingKeyless = reading?.Cpu?.LastingKeyless ?? 0,
         Split = reading?.Split ?? (server.Latest?.Setup.Stats == SlotStats.Enabled ? LoadSplit.Counters : LoadSplit.Guess),
-        KeylessCommands = CpuAccount.Ranked(reading?.Cpu?.Keyless),
-        SlowCommands = CpuAccount.Ranked(reading?.Cpu?.Slow),
         CostlyKeys = reading?.Keys ?? [],
-        ReadSlots = reading?.Cpu?.ReadSlots ?? ImmutableDictionary<int, double>.Empty,
-        SlotRanges = reading?.Cpu?.Ranges ?? ImmutableDictionary<int, LoadRange>.Empty,
-        UsualSlots = reading?.Cpu?.UsualSlots,
-        UsualKeyless = reading?.Cpu?.UsualKeyless ?? ImmutableDictionary<string, Baseline>.Empty,
         Memory = reading?.Memory,
         NoHotKeys = reading?.NoHotKeys,
         NoSlowLog = reading?.NoSlowLog,

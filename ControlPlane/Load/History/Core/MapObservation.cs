@@ -22,12 +22,16 @@ internal sealed record MapObservation(FleetState State, DateTimeOffset At, TimeS
     {
         var known = (former?.Shards ?? []).ToDictionary(shard => shard.Id);
         var names = state.Nodes.ToDictionary(node => node.Id, node => node.Member.Name);
+        var alive = state.Nodes.Where(node => node.IsRunning).Select(node => node.Id).ToHashSet();
         return new MapSnapshot(state.Map.Owners, [.. state.Map.Shards.Select(PlacementOf)]);
 
         ShardPlacement PlacementOf(ShardInfo shard)
         {
             var claimed = state.ClaimedLeaderOf(shard.Id);
-            if (claimed is null && known.TryGetValue(shard.Id, out var last))
+
+            // A silent node's last claim can outlive that of its successor.
+            var isCurrent = claimed is { } id && alive.Contains(id);
+            if (!isCurrent && known.TryGetValue(shard.Id, out var last))
             {
                 return last with { Replicas = shard.Replicas };
             }
@@ -81,14 +85,17 @@ internal sealed record MapObservation(FleetState State, DateTimeOffset At, TimeS
         ];
     }
 
-    private static IEnumerable<MapChange> LeaderChanges(ImmutableArray<ShardDelta> deltas)
+    private IEnumerable<MapChange> LeaderChanges(ImmutableArray<ShardDelta> deltas)
     {
         foreach (var (shard, before, after) in deltas)
         {
             if (before is not null && after is not null && before.Leader != after.Leader)
             {
-                yield return new MapChange(
-                    MapChangeKind.Leader, shard, shard, before.LeaderName, after.LeaderName, [], SlotSet.Empty, null);
+                var claim = State.Find(after.Leader)?.Replicas.FirstOrDefault(replica => replica.Shard == shard);
+                yield return new MapChange(MapChangeKind.Leader, shard, shard, before.LeaderName, after.LeaderName, [], SlotSet.Empty, null)
+                {
+                    IsHandover = claim?.FailedOver == false,
+                };
             }
         }
     }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Load.KeyGroups.Core;
 
@@ -54,8 +55,8 @@ internal static class CauseRanking
 
     private static HeatCause Judge(HeatCause cause, double pace, double onPeers)
     {
-        // Our own polls get more frequent when something else has changed.
-        if (CommandLoad.IsPoll(cause.Command) && cause.Share < MostPollShare)
+        // Our own polls get more frequent when something else has changed. A node's idle work is an estimate that drifts.
+        if ((CommandLoad.IsPoll(cause.Command) && cause.Share < MostPollShare) || cause.Command == NodeWork.Raft)
         {
             return cause with { Excess = 0, Since = null };
         }

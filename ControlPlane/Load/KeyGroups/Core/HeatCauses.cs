@@ -42,6 +42,7 @@ internal static class HeatCauses
         string?[] unknown =
         [
             total is not null ? null : node.Health == NodeHealth.Alive ? "Its CPU is not measured." : "It does not respond.",
+            node.NoAccount,
             account?.Split == LoadSplit.Guess ? $"The load of its slots is unknown. Open {HeatText.MonitorWindow}." : null,
             account?.Split == LoadSplit.Learning ? "Some clients pipeline. The shares are rough until a few more polls show which." : null,
             account?.Spins == true ? "Its main thread spins while it waits for I/O threads, so its CPU is overstated." : null,
@@ -102,7 +103,9 @@ internal static class HeatCauses
               select new HotSlot(read.Key, known?.Segment ?? -1, known?.Name, node.Member.Name, read.Value, 0, 0, 0, 0, false);
 
         // A primary's slots include the cost of replicating their writes.
-        var ofSlots = account?.Cpu is { } cpu ? cpu.Slots + (isPrimary ? cpu.Replication : 0) : total;
+        var follows = !isPrimary || account?.LeadsAndFollows == true;
+        var undivided = node.NoAccount is null ? total : 0;
+        var ofSlots = account?.Cpu is { } cpu ? cpu.Slots + (follows ? 0 : cpu.Replication) : undivided;
         var costly = account?.CostlyKeys ?? [];
 
         // What has no baseline of its own is taken to have changed as all slots have.
@@ -128,13 +131,14 @@ internal static class HeatCauses
         var spread = InStep(new HeatCause(isKnown ? CauseKind.Spread : CauseKind.Unknown, rest) { MoveHelps = isKnown });
         if (isKnown && isPrimary && usual is { } all)
         {
-            spread = spread with { UsualShare = Math.Max(0, (all.Usual / total) - causes.Sum(cause => cause.UsualShare ?? 0)) };
+            var own = all.Usual * ofSlots / Math.Max(1e-9, account?.Cpu?.Slots + account?.Cpu?.Replication ?? ofSlots);
+            spread = spread with { UsualShare = Math.Max(0, (own / total) - causes.Sum(cause => cause.UsualShare ?? 0)) };
         }
 
         List<HeatCause> found =
         [
             .. causes, .. commands.Select(InStep), spread, .. account?.Cpu is { } parts ? WithoutKey(account, parts) : [],
-            InStep(new(CauseKind.Replication, isPrimary ? 0 : account?.Cpu?.Replication / total) { MoveHelps = true }),
+            InStep(new(CauseKind.Replication, follows ? account?.Cpu?.Replication / total : 0) { MoveHelps = true }),
         ];
         return found.FindAll(cause => cause.Share >= LeastShare);
     }

@@ -33,7 +33,7 @@ internal static class DataLoss
             if (state.Find(state.LeaderOf(shard)) is { Vitals: { } vitals } primary)
             {
                 var now = next[shard.Value] = new PrimaryMark(primary.Member.Name, primary.RunId, segments, vitals);
-                if (before is not null && Between(before, now) is { } loss)
+                if (before is not null && Between(before, now) is { } loss && !losses.Contains(loss))
                 {
                     losses.Add(loss);
                 }
@@ -55,6 +55,11 @@ internal static class DataLoss
             return has.Flushes > had.Flushes && HasShrunk(before, now) ? Loss("A client ran FLUSHALL or FLUSHDB.") : null;
         }
 
+        if (has.IsDurable)
+        {
+            return null;
+        }
+
         if (now.Server != before.Server)
         {
             return HasShrunk(before, now) ? Loss($"It took over from {before.Server} without all of the data.") : null;
@@ -71,7 +76,8 @@ internal static class DataLoss
 
         Condition Loss(string how)
         {
-            var evidence = FormattableString.Invariant($"Its shard had {had.Keys:N0} keys, and {has.Keys:N0} afterwards.");
+            var holder = has.IsDurable ? "It" : "Its shard";
+            var evidence = FormattableString.Invariant($"{holder} had {had.Keys:N0} keys, and {has.Keys:N0} afterwards.");
             var rule = ConditionTable.DataLost;
             return rule.On(now.Server, $"Keys were lost on {now.Server}", $"{evidence} {how} {rule.Remedy}") with
             {

@@ -27,7 +27,7 @@ internal static class ServerReadings
         static double? Known(double? value) => value is { } number && double.IsFinite(number) ? number : null;
         var capacity = node.Member.Capacity;
         var cpu = node.Account is { Cpu: null } ? null : Known(node.Use.CpuMillicores / capacity.CpuMillicores);
-        var latency = node.Account is null ? clients?.P99Ms : clients?.RoundTripMs;
+        var latency = clients?.RoundTripMs;
         return new ServerFigures(
             node.Member.Name, cpu, cpu, Known((double)node.Use.MemoryBytes / capacity.MemoryBytes), Known(latency),
             Known(clients?.ErrorsPerSecond));

@@ -23,13 +23,18 @@ internal static class TimelineEvents
     public static IEnumerable<TimelineEvent> Of(MapVersion version, bool hasPrimaries)
     {
         var unseen = version.UnobservedSince is null ? "" : ", while the cluster was not watched";
-        foreach (var same in version.Changes.Where(c => c.Plan is null).GroupBy(c => (c.Kind, From: c.FromNode, To: c.ToNode)))
+        foreach (var same in version.Changes.Where(c => c.Plan is null).GroupBy(c => (c.Kind, c.FromNode, c.ToNode, c.IsHandover)))
         {
-            var (kind, from, to) = same.Key;
+            var (kind, from, to, isHandover) = same.Key;
             if (kind == MapChangeKind.Move)
             {
                 var title = $"{Show.Of(same.Sum(change => change.Slots.Count), "slot")} moved from {from} to {to} without a plan";
                 yield return new TimelineEvent(version.At, TimelineEventKind.OutsideMove, title + unseen, [from, to]);
+            }
+            else if (isHandover)
+            {
+                var title = $"Leadership of {Show.Of(same.Count(), "shard")} passed from {from} to {to}";
+                yield return new TimelineEvent(version.At, TimelineEventKind.LeaderChange, title + unseen, [from, to]);
             }
             else
             {

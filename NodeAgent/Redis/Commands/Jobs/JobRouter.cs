@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -87,6 +88,11 @@ internal static class JobRouter
             {
                 var latency = services.Clock.GetTimestamp() - began;
                 services.Load.Served(route.Segment, isWrite: !job.IsReadOnly, bytesIn, waiter.Reply.Length, waiter.CpuTicks, latency);
+                if (waiter.CpuTicks >= WorkLog.SlowTicks)
+                {
+                    services.Load.Work.AddSlow(name, [], waiter.CpuTicks);
+                }
+
                 return new JobResult(waiter.Reply, null);
             }
 

@@ -1,4 +1,3 @@
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
 
@@ -50,7 +49,6 @@ internal sealed class KeyspaceCommands : ICommandFamily
         var verdict = LedSegments.Visit(client, default, _ => true, (segment, table, groupTimeMs) =>
         {
             var nowMs = Math.Max(clockMs, groupTimeMs);
-            var started = client.Services.Clock.GetTimestamp();
             table.ScanAll((ReadOnlySpan<byte> key, in StoredValue value) =>
             {
                 if ((value.ExpiresAtMs == 0 || value.ExpiresAtMs > nowMs) && (all || GlobPattern.Matches(pattern, key)))
@@ -61,7 +59,7 @@ internal sealed class KeyspaceCommands : ICommandFamily
 
                 return true;
             });
-            client.Services.Load.Scanned(segment, table.Count, ProcessorTime.Of(client.Services.Clock.GetTimestamp() - started));
+            client.Services.Load.Scanned(segment, table.Count);
             return true;
         }, reply, out var answered);
         if (verdict == NodeVerdict.Replied && !answered)

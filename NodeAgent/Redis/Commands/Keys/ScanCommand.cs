@@ -1,4 +1,3 @@
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
 
@@ -95,9 +94,9 @@ internal sealed class ScanCommand : ICommandFamily
                 return false;
             }
 
-            var (started, before) = (client.Services.Clock.GetTimestamp(), walk.Left);
+            var before = walk.Left;
             var cursor = walk.Step(table, segment == at.Segment ? at.Bound : 0, Math.Max(clockMs, groupTimeMs));
-            client.Services.Load.Scanned(segment, before - walk.Left, ProcessorTime.Of(client.Services.Clock.GetTimestamp() - started));
+            client.Services.Load.Scanned(segment, before - walk.Left);
             next = cursor == 0 ? default : new ScanCursor(segment, cursor);
             return cursor == 0;
         }, reply, out var answered);

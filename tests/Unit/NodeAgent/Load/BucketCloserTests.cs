@@ -74,6 +74,8 @@ public sealed class BucketCloserTests
 
         NodeStatus IStatusSource.Status() => new(1, 0, new NodeUse(0, 0, 0, 0), 0, default, false, [], []);
 
+        public NodeAccount? Account(LoadView bucket, IReadOnlyList<SlowTally> slow) => null;
+
         public IReadOnlyList<SegmentHolding> Holdings() => [];
     }
 }

@@ -57,10 +57,6 @@ public sealed class CpuAttributionTests
 
         // Each keeps its own and its fixed share; the one that waited gets what is left.
         Assert.Equal([new SegmentCpu(3000, 0), new SegmentCpu(3000, 0), new SegmentCpu(4000, 0)], cpu);
-
-        // Scans are long by the keys that they walk, not by their number.
-        var scanned = CpuAttribution.Distribute([Tally(1, 100, 50_000), Tally(2, 0, 5000) with { ScannedKeys = 10_000 }], 10_000, 0, Options);
-        Assert.Equal([new SegmentCpu(5000, 0), new SegmentCpu(5000, 0)], scanned);
     }
 
     [Fact]

@@ -34,14 +34,14 @@ public sealed class LoadRecorderTests
         recorder.Served(new SegmentId(3), false, 10, 100, 5 * TicksPerMicro, 7 * TicksPerMicro);
         recorder.Served(new SegmentId(3), true, 20, 5, 6 * TicksPerMicro, 1000 * TicksPerMicro);
         recorder.Followed(new SegmentId(127), 9 * TicksPerMicro);
-        recorder.Scanned(new SegmentId(5), 40, 8 * TicksPerMicro);
-        recorder.Scanned(new SegmentId(6), 0, TicksPerMicro);
+        recorder.Scanned(new SegmentId(5), 40);
+        recorder.Scanned(new SegmentId(6), 0);
 
         var first = tally.Take();
         Assert.Equal(
             [
                 new SegmentTally(new SegmentId(3), 1, 1, 30, 105, 11, 0, 0, 7, 959),
-                new SegmentTally(new SegmentId(5), 0, 0, 0, 0, 8, 0, 0, 0, 0) { ScannedKeys = 40 },
+                new SegmentTally(new SegmentId(5), 0, 0, 0, 0, 0, 0, 0, 0, 0) { ScannedKeys = 40 },
                 new SegmentTally(new SegmentId(127), 0, 0, 0, 0, 0, 9, 1, 0, 0),
             ],
             first.Segments);

@@ -50,10 +50,14 @@ internal static class ClientCounters
         }
 
         // Only reads count as hits and misses, so a replica's other commands are its primary's writes.
-        var ofClients = now["role"] == "slave" ? Math.Clamp(Growth("keyspace_hits") + Growth("keyspace_misses"), 0, calls) : calls;
+        var lookups = Growth("keyspace_hits") + Growth("keyspace_misses");
+        var ofClients = now["role"] == "slave" ? Math.Clamp(lookups, 0, calls) : calls;
         return new ClientSample(before.At, after.At, new ClientFigures(
             ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
             Percentile(0.99), Math.Max(0, errors) / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
-            now.ReplicationLag));
+            now.ReplicationLag)
+        {
+            HitRatio = lookups > 0 ? (double)Growth("keyspace_hits") / lookups : null,
+        });
     }
 }

@@ -27,9 +27,6 @@ internal static class CommandKinds
         0, after.Number("total_commands_processed") - before.Number("total_commands_processed")
             - after.CallsSince(before).Where(command => IsKeyless(command.Name)).Sum(command => command.Calls));
 
-    /// <summary>It moves slots key by key.</summary>
-    public static bool IsMigration(string command) => command is "migrate" or "restore-asking" or "cluster|setslot";
-
     /// <summary>The index of a request's first key; -1 without one. Other arguments may be passwords, and must never be kept.</summary>
     /// <param name="words">The request's first words, in upper case.</param>
     public static int KeyPosition(List<string> words) => (words switch

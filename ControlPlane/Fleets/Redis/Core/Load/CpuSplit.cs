@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
@@ -28,6 +29,8 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
 
     /// <inheritdoc cref="ServerAccount.SlotRanges"/>
     public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
+
+    public CpuInterval Interval => new(Total, Slots.Sum(), Replication, Keyless, Slow) { Ranges = Ranges };
 
     /// <param name="price">Of a round trip.</param>
     public static CpuSplit Of(CpuWork work, double price)

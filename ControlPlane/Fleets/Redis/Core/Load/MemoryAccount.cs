@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -16,7 +17,18 @@ internal static class MemoryAccount
     ];
 
     /// <param name="stored">The prefixes and big keys of its shard.</param>
-    public static List<MemoryCause> Of(ServerInfo info, IReadOnlyList<MemoryCause> stored)
+    public static MemoryReading Read(Server server, IReadOnlyList<MemoryCause> stored)
+    {
+        var info = server.Now!.Info;
+        return new MemoryReading(server.Now.At, info.UsedMemory, info.Number("used_memory_rss"), info.Number("maxmemory"), Of(info, stored))
+        {
+            ResidentLimit = server.Resident?.Limit,
+            Stated = server.Stated.MemoryBytes,
+            Backlog = info.Number("repl_backlog_size"),
+        };
+    }
+
+    private static List<MemoryCause> Of(ServerInfo info, IReadOnlyList<MemoryCause> stored)
     {
         var (used, clients, scripts) = (info.Number("used_memory"), info.Number("mem_clients_normal"), info.Number("used_memory_scripts"));
         var replication = info.Number("mem_replication_backlog") + info.Number("mem_clients_slaves") + Buffers.Sum(info.Number);

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -146,7 +147,7 @@ internal sealed class ServerMeter(double meanSeconds)
         var seconds = (now.At - reading.Start.At).TotalSeconds;
         var earlier = accountedAt < reconnectedAt ? null : Cpu;
         accountedAt = now.At;
-        Cpu = CpuAccount.After(earlier, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-seconds / meanSeconds))
+        Cpu = CpuAccount.After(earlier, cpu.Interval, readSlots, report.BucketMs, 1 - Math.Exp(-seconds / meanSeconds))
             .WithBaselines(earlier, seconds, now.At);
         Split = hasCounters ? fit.IsLearning ? LoadSplit.Learning : LoadSplit.Counters
             : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;

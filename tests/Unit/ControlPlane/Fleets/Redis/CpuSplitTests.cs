@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MathNet.Numerics.Distributions;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
@@ -181,7 +182,7 @@ public sealed class CpuSplitTests
         var split =
             Split(500_000, 3000, null, "get:calls=1000,usec=1000 cluster|setslot:calls=900,usec=250000 cluster|nodes:calls=900,usec=99000");
 
-        Assert.Equal(0, CpuAccount.After(null, split, [], 1000, 1).LastingKeyless);
+        Assert.Equal(0, CpuAccount.After(null, split.Interval, [], 1000, 1).LastingKeyless);
         Assert.InRange(split.Slots[0], 0, 70_000);
     }
 

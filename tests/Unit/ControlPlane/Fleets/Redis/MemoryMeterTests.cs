@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
@@ -75,7 +76,8 @@ public sealed class MemoryMeterTests
             new(MemoryKind.Prefix, Megabyte * (random.Next(48, 53) + missed)) { Name = "user:" },
             new(MemoryKind.Prefix, Megabyte * (jobs - missed)) { Name = "job:" },
         ];
-        meter.Add(new Server(lines[0], "a:1", now) { Stated = new("*") { MemoryBytes = Megabyte * container } }, stored);
+        var server = new Server(lines[0], "a:1", now) { Stated = new("*") { MemoryBytes = Megabyte * container } };
+        meter.Add(MemoryAccount.Read(server, stored));
         return meter.Latest!;
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
@@ -19,7 +20,7 @@ using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 namespace ShardConsole.Unit.ControlPlane.Sharding.Timeline;
 
 /// <summary>One run of the services that record and announce. It knows only what earlier runs have stored.</summary>
-internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false) : IDisposable
+internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false, params ServiceDescriptor[] further) : IDisposable
 {
     private readonly ServiceProvider services = new ServiceCollection().AddLogging().AddTimeline()
         .AddSingleton<IDbContextFactory<ControlPlaneDb>>(world.Database).AddSingleton<IFleet>(world.Fleet).AddSingleton(world.Audit)
@@ -29,7 +30,7 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false) :
         .AddSingleton<HistoryOptions>().AddSingleton<FleetOptions>().AddSingleton<WebhookOptions>().AddSingleton<WebhookStore>()
         .AddSingleton<HealthMonitor>().AddSingleton<TermsSource>().AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>()
         .AddSingleton<IForecastReader>(new FakeCluster(world.Fleet)).AddSingleton<IForecastTrigger>(new FakeCluster(world.Fleet))
-        .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).BuildServiceProvider();
+        .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).Add(further).BuildServiceProvider();
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();

@@ -26,7 +26,9 @@ internal sealed class FakeLoad : ILoadRecorder
 
     public void Expect(SegmentId segment, long latencyTicks) => OnExpect?.Invoke();
 
-    public void Scanned(SegmentId segment, long keys, long cpuTicks) => Walked += keys;
+    public WorkLog Work { get; } = new();
+
+    public void Scanned(SegmentId segment, long keys) => Walked += keys;
 
     public void Followed(SegmentId segment, long cpuTicks)
     {

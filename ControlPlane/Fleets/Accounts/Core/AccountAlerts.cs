@@ -4,7 +4,7 @@ using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
-namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
+namespace ShardConsole.ControlPlane.Fleets.Accounts.Core;
 
 /// <summary>Finds what a server's account shows that needs an operator.</summary>
 internal static class AccountAlerts
@@ -26,7 +26,8 @@ internal static class AccountAlerts
         }
 
         // Scripts have an alert of their own.
-        if (account is { KeylessCommands: [{ Name: not CommandLoad.Scripts } main, ..], Cpu: { } cpu } && account.HasKeylessLoad(capacity))
+        var main = account.KeylessCommands.FirstOrDefault(command => !CommandLoad.IsUpkeep(command.Name));
+        if (main is { Name: not CommandLoad.Scripts } && account.Cpu is { } cpu && account.HasKeylessLoad(capacity))
         {
             var cause = new HeatCause(CauseKind.Keyless, main.Millicores / cpu.Total) { Command = main.Name };
             yield return new NodeProblem(

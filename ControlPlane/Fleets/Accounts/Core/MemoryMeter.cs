@@ -1,7 +1,20 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
-namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+namespace ShardConsole.ControlPlane.Fleets.Accounts.Core;
+
+/// <summary>A server's memory at one moment, on any engine.</summary>
+/// <param name="MaxMemory">What <paramref name="Used"/> is compared with; 0 for none.</param>
+internal sealed record MemoryReading(DateTimeOffset At, long Used, long Resident, long MaxMemory, List<MemoryCause> Parts)
+{
+    /// <summary>The limit of the resident memory; null if it is unknown.</summary>
+    public long? ResidentLimit { get; init; }
+
+    /// <summary>The same, if it was stated.</summary>
+    public long? Stated { get; init; }
+
+    /// <summary>What replication's buffers fill once and then keep.</summary>
+    public long Backlog { get; init; }
+}
 
 /// <summary>
 /// Follows the parts of one server's memory. A part grows if it grew in each of three consecutive intervals, so a move or a bulk load,
@@ -31,11 +44,9 @@ internal sealed class MemoryMeter
     /// <summary>Null if the server does not report its memory.</summary>
     public MemoryExplanation? Latest { get; private set; }
 
-    /// <param name="stored">The prefixes and big keys of its shard.</param>
-    public void Add(Server server, IReadOnlyList<MemoryCause> stored)
+    public void Add(MemoryReading server)
     {
-        var info = server.Now!.Info;
-        var now = new Reading(polls++, server.Now.At, info.UsedMemory, info.Number("used_memory_rss"), MemoryAccount.Of(info, stored));
+        var now = new Reading(polls++, server.At, server.Used, server.Resident, server.Parts);
         var windows = new List<Reading[]>();
         foreach (var (readings, stride) in past.Zip(Strides))
         {
@@ -50,35 +61,34 @@ internal sealed class MemoryMeter
         windows.RemoveAll(window => window.Length <= Intervals);
         var growing = windows.Find(window => RateOf(window, Data) is not null);
         beforeGrowth = growing is null ? null : beforeGrowth ?? growing[0];
-        Latest = now.Used > 0 ? Explain(server, now, windows) : null;
+        Latest = now.Used + now.Resident > 0 ? Explain(server, now, windows) : null;
     }
 
-    private MemoryExplanation Explain(Server server, Reading now, List<Reading[]> windows)
+    private MemoryExplanation Explain(MemoryReading server, Reading now, List<Reading[]> windows)
     {
         static long? Known(long bytes) => bytes > 0 ? bytes : null;
         double? First(Func<Reading[], double?> rate) => windows.Select(rate).FirstOrDefault(found => found is not null);
 
-        var info = server.Now!.Info;
-        var maxMemory = Known(info.Number("maxmemory"));
+        var maxMemory = Known(server.MaxMemory);
         double? Rate(MemoryCause part) =>
             First(window => RateOf(window, part)) ?? (ShareOfGrowth(part, now) * First(window => RateOf(window, Data)));
-        var parts = now.Parts.Where(part => part.Bytes >= LeastShare * now.Used)
-            .Select(part => part with { BytesPerSecond = IsBacklog(part, info) ? null : Rate(part) });
+        var parts = now.Parts.Where(part => part.Bytes > 0 && part.Bytes >= LeastShare * now.Used)
+            .Select(part => part with { BytesPerSecond = IsBacklog(part, server) ? null : Rate(part) });
 
         // Fixed overhead comes last. So does what maxmemory does not count, unless the container is the nearer limit.
-        var isUsedNearer = (double)now.Used / maxMemory > ((double)now.Resident / server.Resident?.Limit ?? 0);
-        bool ComesLast(MemoryCause part) => IsBacklog(part, info) || part is { Kind: MemoryKind.Other, BytesPerSecond: null }
+        var isUsedNearer = (double)now.Used / maxMemory > ((double)now.Resident / server.ResidentLimit ?? 0);
+        bool ComesLast(MemoryCause part) => IsBacklog(part, server) || part is { Kind: MemoryKind.Other, BytesPerSecond: null }
             || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork);
 
-        var isCalm = 2 * now.Used < server.MemoryLimit && !(2 * now.Resident > server.Resident?.Limit);
+        var isCalm = 2 * now.Used < (maxMemory ?? server.ResidentLimit) && !(2 * now.Resident > server.ResidentLimit);
         var ranked = parts.Select(part => part with { Harmless = isCalm && part is { BytesPerSecond: null, Kind: not MemoryKind.BigKey } })
             .OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
         double?[] seconds =
         [
             (maxMemory - now.Used) / First(window => RateOf(window, reading => reading.Used)),
-            (server.Resident?.Limit - now.Resident) / First(window => RateOf(window, reading => reading.Resident)),
+            (server.ResidentLimit - now.Resident) / First(window => RateOf(window, reading => reading.Resident)),
         ];
-        return new MemoryExplanation(now.Used, Known(now.Resident), maxMemory, server.Stated.MemoryBytes, [.. ranked])
+        return new MemoryExplanation(now.Used, Known(now.Resident), maxMemory, server.Stated, [.. ranked])
         {
             FullAt = seconds.Min() is { } left && left < Horizon.TotalSeconds ? now.At.AddSeconds(Math.Max(0, left)) : null,
         };
@@ -102,8 +112,8 @@ internal sealed class MemoryMeter
     private static double Data(Reading reading) => reading.Parts.Where(known => known.MoveHelps).Sum(known => known.Bytes);
 
     // The backlog fills once, up to its size.
-    private static bool IsBacklog(MemoryCause part, ServerInfo info) =>
-        part.Kind == MemoryKind.Replication && part.Bytes < LeastGainBytes + info.Number("repl_backlog_size");
+    private static bool IsBacklog(MemoryCause part, MemoryReading server) =>
+        part.Kind == MemoryKind.Replication && part.Bytes < LeastGainBytes + server.Backlog;
 
     private static double? RateOf(Reading[] window, MemoryCause part)
     {

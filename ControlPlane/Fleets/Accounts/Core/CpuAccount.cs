@@ -1,6 +1,16 @@
 using ShardConsole.ControlPlane.Contracts;
 
-namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+namespace ShardConsole.ControlPlane.Fleets.Accounts.Core;
+
+/// <summary>The CPU time of one interval on any engine, in microseconds.</summary>
+/// <param name="Slots">Including <paramref name="Replication"/>.</param>
+/// <param name="Keyless">By command, or by a name of <see cref="CommandLoad"/>.</param>
+/// <param name="Slow">The part of the slots' time that slow commands took, by command.</param>
+internal sealed record CpuInterval(
+    double Total, double Slots, double Replication, IReadOnlyDictionary<string, double> Keyless, IReadOnlyDictionary<string, double> Slow)
+{
+    public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
+}
 
 /// <summary>Moving means of what a server's CPU is spent on, in millicores. Immutable.</summary>
 internal sealed record CpuAccount(
@@ -13,8 +23,8 @@ internal sealed record CpuAccount(
     private const double LeastShare = 0.01;
 
     /// <summary>The load without a key that will go on. While slots move key by key, all of it may be that tool's.</summary>
-    public double LastingKeyless => Keyless.Keys.Any(CommandKinds.IsMigration) ? 0
-        : Keyless.Where(entry => entry.Key is not (CommandLoad.Fork or CommandLoad.Sync)).Sum(entry => entry.Value);
+    public double LastingKeyless => Keyless.Keys.Any(name => name is "migrate" or "restore-asking" or "cluster|setslot") ? 0
+        : Keyless.Where(entry => !CommandLoad.IsUpkeep(entry.Key)).Sum(entry => entry.Value);
 
     /// <inheritdoc cref="ServerAccount.SlotRanges"/>
     public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
@@ -28,18 +38,19 @@ internal sealed record CpuAccount(
     /// <param name="before">Null at the first interval.</param>
     /// <param name="readSlots">The microseconds of a replica's slots.</param>
     /// <param name="weight">Of this interval, 0..1.</param>
-    public static CpuAccount After(CpuAccount? before, CpuSplit split, IEnumerable<(int, double)> readSlots, int intervalMs, double weight)
+    public static CpuAccount After(
+        CpuAccount? before, CpuInterval split, IEnumerable<(int, double)> readSlots, int intervalMs, double weight)
     {
         weight = before is null ? 1 : weight;
         if (before?.Parts is { } mean
-            && Baseline.HasJumped([(mean.Slots + mean.Replication, split.Slots.Sum() / intervalMs)], split.Total / intervalMs))
+            && Baseline.HasJumped([(mean.Slots + mean.Replication, split.Slots / intervalMs)], split.Total / intervalMs))
         {
             weight = Math.Max(weight, Baseline.JumpWeight);
         }
 
         double Mean(double? old, double micros) => double.Lerp(old ?? 0, micros / intervalMs, weight);
 
-        var (slots, parts) = (split.Slots.Sum(), before?.Parts);
+        var (slots, parts) = (split.Slots, before?.Parts);
         parts = new CpuParts(
             Mean(parts?.Slots, slots - split.Replication), Mean(parts?.Keyless, Math.Max(0, split.Total - slots)),
             Mean(parts?.Replication, split.Replication))
@@ -73,6 +84,18 @@ internal sealed record CpuAccount(
         };
     }
 
-    public static IReadOnlyList<CommandLoad> Ranked(IReadOnlyDictionary<string, double>? commands) =>
-        [.. commands?.OrderByDescending(command => command.Value).Select(command => new CommandLoad(command.Key, command.Value)) ?? []];
+    public ServerAccount AddTo(ServerAccount account) => account with
+    {
+        Cpu = Parts,
+        LastingKeyless = LastingKeyless,
+        KeylessCommands = Ranked(Keyless),
+        SlowCommands = Ranked(Slow),
+        ReadSlots = ReadSlots,
+        SlotRanges = Ranges,
+        UsualSlots = UsualSlots,
+        UsualKeyless = UsualKeyless,
+    };
+
+    private static List<CommandLoad> Ranked(IReadOnlyDictionary<string, double> commands) =>
+        [.. commands.OrderByDescending(command => command.Value).Select(command => new CommandLoad(command.Key, command.Value))];
 }

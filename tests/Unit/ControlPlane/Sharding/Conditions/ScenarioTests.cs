@@ -1,0 +1,83 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Conditions;
+
+public sealed class ScenarioTests
+{
+    private const int MostPolls = 40;
+
+    public static TheoryData<string, string> Cases => new(
+        from rule in ConditionTable.All
+        from engine in Enum.GetValues<ServerKinds>()
+        where rule.Scope.Engines.HasFlag(engine)
+        select (rule.Kind, $"{engine}"));
+
+    [Fact]
+    public void Every_row_has_a_scenario() =>
+        Assert.Equal(ConditionTable.All.Select(rule => rule.Kind).Order(), Scenarios.All.Keys.Order());
+
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [MemberData(nameof(Cases))]
+    public async Task A_condition_holds_and_clears(string kind, string engine)
+    {
+        using var scene = new ConditionScene(Enum.Parse<ServerKinds>(engine));
+        await scene.PollAsync();
+        var held = await scene.PollAsync();
+        Assert.Empty(held);
+
+        for (var poll = 0; poll < MostPolls && !held.Contains(kind); poll++)
+        {
+            await Scenarios.All[kind](scene);
+            held = await scene.PollAsync();
+        }
+
+        Assert.Contains(kind, held);
+
+        scene.Cure();
+        for (var poll = 0; poll < MostPolls && held.Count > 0; poll++)
+        {
+            held = await scene.PollAsync();
+        }
+
+        Assert.Empty(held);
+    }
+
+    [Theory]
+    [InlineData(ServerKinds.Nodes)]
+    [InlineData(ServerKinds.Valkey)]
+    internal async Task A_server_at_its_maxmemory_is_full_and_down(ServerKinds engine)
+    {
+        using var scene = new ConditionScene(engine) { First = new() { Memory = Readings.MaxMemory } };
+
+        await scene.PollAsync();
+
+        var node = scene.World.Fleet.State.Nodes[0];
+        Assert.Equal((Readings.MaxMemory, Readings.MaxMemory), (node.Use.MemoryBytes, node.Member.Capacity.MemoryBytes));
+        Assert.Equal(ClusterStatus.Down, scene.Health.Status);
+        Assert.Contains("Memory full", scene.Health.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_refusals_of_one_election_raise_nothing()
+    {
+        using var scene = new ConditionScene(ServerKinds.Nodes);
+        await scene.PollAsync();
+        scene.First = new() { Error = "CLUSTERDOWN" };
+
+        Assert.DoesNotContain("client-errors", await scene.PollAsync());
+    }
+
+    [Fact]
+    public async Task A_node_of_an_older_release_has_an_unknown_account()
+    {
+        using var scene = new ConditionScene(ServerKinds.Nodes);
+        scene.First = new() { Node = new() { Status = status => status with { Account = null } } };
+
+        Assert.Empty(await scene.PollAsync());
+
+        Assert.Equal([false, true, true], scene.World.Fleet.State.Nodes.Select(node => node.Account is not null));
+        Assert.Contains("older release", scene.World.Fleet.State.Nodes[0].NoAccount, StringComparison.Ordinal);
+    }
+}
