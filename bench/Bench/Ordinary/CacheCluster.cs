@@ -3,7 +3,10 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;
 
-/// <summary>Three shards, a to c, of a primary and a replica each, and the clients' map of them.</summary>
+/// <summary>
+/// Three shards, a to c, of a primary and a replica each, and the clients' map of them. Each of our nodes counts as the primary of
+/// what it leads, and the next node as its replica.
+/// </summary>
 internal sealed class CacheCluster
 {
     public const int Shards = 3;
@@ -21,6 +24,35 @@ internal sealed class CacheCluster
 
     /// <summary>The slots that clients saw change their shard.</summary>
     public int MovedSlots { get; private set; }
+
+    /// <summary>Null on Valkey.</summary>
+    public NodeTrio? Nodes { get; private init; }
+
+    /// <summary>The memory that new keys can take before the first is evicted.</summary>
+    public long FreeBytes => (Shards * CacheServer.MaxMemoryBytes) - (Sum("used_memory") / (Nodes is null ? 1 : Shards));
+
+    /// <summary>The same cache on our nodes, each of which holds all keys.</summary>
+    public static async Task<CacheCluster> StartNodesAsync(OrdinarySettings settings, Cleanup cleanup)
+    {
+        var nodes = new NodeTrio();
+        string[] flags = ["--max-memory-bytes", $"{Shards * CacheServer.MaxMemoryBytes}", "--max-memory-policy", "volatile-lru"];
+        var servers = nodes.ClientPorts.Select((port, node) => cleanup.Add(new CacheServer(NodeTrio.NameOf(node), settings)
+        {
+            Port = port,
+            StartNode = () => nodes.Start(node, settings.QuotaMillicores, flags, settings.Core),
+        }));
+        var reference = cleanup.Add(new CacheServer("reference", settings, isClustered: false));
+        var cluster = new CacheCluster([.. servers], reference) { Nodes = nodes };
+        reference.Start();
+        cluster.Servers.ForEach(server => server.Start());
+        (await nodes.SettleAsync()).CopyTo(cluster.shardOfSlot, 0);
+        for (var shard = 0; shard < Shards; shard++)
+        {
+            cluster.Fill(shard);
+        }
+
+        return cluster;
+    }
 
     /// <summary>Starts and fills the cluster, without quotas.</summary>
     public static async Task<CacheCluster> StartAsync(OrdinarySettings settings, Cleanup cleanup)
@@ -40,7 +72,7 @@ internal sealed class CacheCluster
 
     public CacheServer Primary(int shard) => Servers[primaryOfShard[shard]];
 
-    public CacheServer Replica(int shard) => Servers[(primaryOfShard[shard] + Shards) % Servers.Count];
+    public CacheServer Replica(int shard) => Servers[(primaryOfShard[shard] + (Nodes is null ? Shards : 1)) % Servers.Count];
 
     public int ShardOf(Request request) => shardOfSlot[CacheKeys.SlotOf(request)];
 
@@ -51,6 +83,15 @@ internal sealed class CacheCluster
         MovedSlots += shardOfSlot[slot] == server % Shards ? 0 : 1;
         shardOfSlot[slot] = server % Shards;
         primaryOfShard[server % Shards] = server;
+    }
+
+    /// <summary>A node that is down sends no redirect, so its slots are tried on the next one.</summary>
+    public void OnUnreachable(int shard)
+    {
+        if (Nodes is not null)
+        {
+            shardOfSlot.AsSpan().Replace(shard, (shard + 1) % Shards);
+        }
     }
 
     /// <summary>Replaces the servers' addresses in a text by their names.</summary>
@@ -82,8 +123,13 @@ internal sealed class CacheCluster
 
         await replica.WaitForAsync($"CLUSTER REPLICATE {primary.Query("CLUSTER", "MYID")[0]}", "OK");
         await primary.WaitForAsync("CLUSTER INFO", "cluster_state:ok");
-        using var pipe = new RespPipe(primary.Port);
-        pipe.Send(CacheKeys.Fill().Where(write => ShardOf(write) == shard).Select(CacheKeys.CommandOf), pipeline: 200);
+        Fill(shard);
         await replica.WaitForSyncAsync();
+    }
+
+    private void Fill(int shard)
+    {
+        using var pipe = new RespPipe(Primary(shard).Port);
+        pipe.Send(CacheKeys.Fill().Where(write => ShardOf(write) == shard).Select(CacheKeys.CommandOf), pipeline: 200);
     }
 }

@@ -13,11 +13,12 @@ internal sealed class CacheConsole(ConsoleClient client, Peer process, Func<Peer
     public static async Task<CacheConsole> StartAsync(CacheCluster cluster, OrdinarySettings settings, TextWriter log, Cleanup cleanup)
     {
         var folder = Path.Combine(Peer.Folder, "console");
-        string[] arguments =
+        var flags = cluster.Nodes?.ConsoleFlags ??
         [
-            settings.Checkout.ControlPlane, "--data", folder, "--port", $"{Peer.FreePorts(1)[0]}", "--fleet", "redis",
-            "--redis", cluster.Servers[0].Address, "--node-cpu", $"{settings.QuotaMillicores}", "--allow-moves",
+            "--port", $"{Peer.FreePorts(1)[0]}", "--fleet", "redis", "--redis", cluster.Servers[0].Address,
+            "--node-cpu", $"{settings.QuotaMillicores}", "--allow-moves",
         ];
+        string[] arguments = [settings.Checkout.ControlPlane, "--data", folder, .. flags];
         Peer? first = null;
         var client = cleanup.Add(await ConsoleClient.StartAsync(
             ["dotnet", .. arguments], folder, TimeProvider.System, started => first = cleanup.Add(started), log.WriteLine));
@@ -47,7 +48,7 @@ internal sealed class CacheConsole(ConsoleClient client, Peer process, Func<Peer
         {
             try
             {
-                if ((await GetAsync("shards")).AsArray().Count(shard => shard!["now"] is not null) == CacheCluster.Shards)
+                if ((await GetAsync("shards")).AsArray().Count(shard => shard!["now"] is not null) >= CacheCluster.Shards)
                 {
                     return;
                 }

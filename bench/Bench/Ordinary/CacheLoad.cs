@@ -140,6 +140,7 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
             catch (SocketException)
             {
                 connection?.Dispose();
+                cluster.OnUnreachable(shard);
                 pool.RetryAt = now + (TimeoutSeconds / 10);
                 Fail("no connection");
             }

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace ShardConsole.Bench;
 
-/// <summary>A Valkey server that keeps its address and folder across restarts.</summary>
+/// <summary>A Valkey server, or one of our nodes, that keeps its address and folder across restarts.</summary>
 internal sealed class CacheServer(string name, OrdinarySettings settings, bool isClustered = true) : IDisposable
 {
     public const int MaxMemoryBytes = 128 << 20;
@@ -14,9 +14,13 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
 
     public string Name => name;
 
-    public int Port { get; } = Peer.FreePorts(1)[0];
+    public int Port { get; init; } = Peer.FreePorts(1)[0];
 
-    public string Address => $"127.0.0.1:{Port}";
+    /// <summary>Null for a Valkey server.</summary>
+    public Func<Peer>? StartNode { get; init; }
+
+    /// <summary>As the control plane names it.</summary>
+    public string Address => StartNode is null ? $"127.0.0.1:{Port}" : name;
 
     /// <summary>The CPU time since its last start, in seconds of its whole quota; NaN while it is down.</summary>
     public double QuotaSeconds => processId is > 0 and var id ? 1000 * Native.CpuSeconds(id) / settings.QuotaMillicores : double.NaN;
@@ -32,7 +36,7 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
             "--maxmemory", $"{MaxMemoryBytes}", "--maxmemory-policy", "volatile-lru", "--enable-debug-command", "local",
             "--logfile", Path.Combine(settings.Output, $"valkey-{name}.log"), .. isClustered ? cluster : [],
         ];
-        process = Peer.Start("valkey-server", arguments, settings.Core, Console.Error.WriteLine);
+        process = StartNode?.Invoke() ?? Peer.Start("valkey-server", arguments, settings.Core, Console.Error.WriteLine);
         processId = process.Id;
     }
 
@@ -45,8 +49,12 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
 
     public async Task StopAsync(bool keepData = false)
     {
-        File.Delete(Path.Combine(Folder, "dump.rdb"));
-        Query("CONFIG", "SET", "shutdown-on-sigterm", keepData ? "save" : "nosave");
+        if (StartNode is null)
+        {
+            File.Delete(Path.Combine(Folder, "dump.rdb"));
+            Query("CONFIG", "SET", "shutdown-on-sigterm", keepData ? "save" : "nosave");
+        }
+
         Native.Signal(processId, Native.SigTerm);
         await process!.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
         Dispose();
@@ -83,7 +91,8 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
         throw new TimeoutException($"{name} did not answer {command} with \"{expected}\" within three minutes; last: {reply}");
     }
 
-    public Task WaitForSyncAsync() => WaitForAsync("INFO replication", "master_link_status:up");
+    public Task WaitForSyncAsync() =>
+        StartNode is null ? WaitForAsync("INFO replication", "master_link_status:up") : WaitForAsync("CLUSTER INFO", "cluster_state:ok");
 
     public void Dispose()
     {

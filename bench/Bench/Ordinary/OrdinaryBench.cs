@@ -30,7 +30,8 @@ internal static class OrdinaryBench
         await using var consoleLog = CreateLog(settings, "control-plane.log");
         using var stopping = new CancellationTokenSource();
         using var cleanup = new Cleanup();
-        var cluster = await CacheCluster.StartAsync(settings, cleanup);
+        var cluster = await (settings.OnNodes
+            ? CacheCluster.StartNodesAsync(settings, cleanup) : CacheCluster.StartAsync(settings, cleanup));
         var timeline = new Timeline(TimeProvider.System.GetUtcNow());
         var journal = new Journal(timeline, cluster, journalFile);
         journal.Note($"{timeline.Start:u}, ports {string.Join(' ', cluster.Servers.Select(server => $"{server.Name}={server.Port}"))}");

@@ -12,6 +12,8 @@ internal sealed record OrdinarySettings(
 
     private static readonly Phase[] All = [.. Routines.All, .. Troubles.All];
 
+    public bool OnNodes { get; init; }
+
     /// <summary>The core of the servers and the load generator. Runs with consecutive seeds take different ones.</summary>
     public int Core => Seed % Math.Min(64, Environment.ProcessorCount);
 
@@ -22,14 +24,18 @@ internal sealed record OrdinarySettings(
         var days = Given.Whole("--days", 3, "Days of imported history; 0 for a user's first day", least: 0);
         var only = new Option<string[]>("--only") { Description = "Run these phases only", AllowMultipleArgumentsPerToken = true }
             .AcceptOnlyFromAmong([Routine, Trouble, .. All.Select(phase => phase.Name)]);
+        var engine = Given.Text("--engine", "valkey", "The servers").AcceptOnlyFromAmong("valkey", "nodes");
         var quota = Given.Whole("--quota", 60, "CPU quota of each server, millicores", least: 20);
+
+        // Each of our nodes also stores and replicates the writes of the two others.
+        quota.DefaultValueFactory = given => given.GetValue(engine) == "nodes" ? 220 : 60;
         var cgroup = new Option<string?>("--cgroup") { Description = "The cgroup folder in which to create the quotas; default: our own" };
         var port = Given.Whole("--base-port", 0, "The first of about 20 ports; 0 for a random one", least: 0);
         var checkout = Checkout.Option();
         var output = new Option<string?>("--output") { Description = "The folder for logs and time series; default: in artifacts/bench" };
         var command = new Command("ordinary", "An ordinary cache's routine and troubles: what the control plane moves, reports and blames.")
         {
-            seed, days, only, quota, cgroup, port, checkout, output,
+            seed, days, only, engine, quota, cgroup, port, checkout, output,
         };
         command.SetAction((given, _) =>
         {
@@ -42,7 +48,10 @@ internal sealed record OrdinarySettings(
                 ?? Path.Combine(Checkout.Own.Root, "artifacts", "bench", $"ordinary-{given.GetValue(seed)}-{Environment.ProcessId}");
             return run(new OrdinarySettings(
                 given.GetValue(seed), given.GetValue(days), given.GetValue(only) ?? [], given.GetValue(quota), given.GetValue(cgroup),
-                new Checkout(given.GetValue(checkout)!), Directory.CreateDirectory(folder).FullName));
+                new Checkout(given.GetValue(checkout)!), Directory.CreateDirectory(folder).FullName)
+            {
+                OnNodes = given.GetValue(engine) == "nodes",
+            });
         });
         return command;
     }
@@ -54,6 +63,7 @@ internal sealed record OrdinarySettings(
             Only.Length == 0 || Only.Contains(phase.Name) || Only.Contains(phase.Stage == PhaseStage.Routine ? Routine : Trouble);
         var random = new Random(Seed);
         return Array.ConvertAll(All, phase => (Phase: phase, Seed: random.Next()))
-            .Where(drawn => IsChosen(drawn.Phase)).OrderBy(drawn => (drawn.Phase.Stage, drawn.Seed));
+            .Where(drawn => IsChosen(drawn.Phase) && !(OnNodes && drawn.Phase.NeedsValkey))
+            .OrderBy(drawn => (drawn.Phase.Stage, drawn.Seed));
     }
 }

@@ -6,12 +6,18 @@ internal static class Routines
     public static IReadOnlyList<Phase> All { get; } =
     [
         new("drift", PhaseStage.Routine, DriftAsync),
-        new("bgsave", PhaseStage.Routine, scene => ForkAsync(scene, "BGSAVE SCHEDULE", "rdb_bgsave_in_progress:0")),
-        new("aof-rewrite", PhaseStage.Routine, scene => ForkAsync(scene, "BGREWRITEAOF", "aof_rewrite_in_progress:0")),
-        new("failovers", PhaseStage.Routine, FailoversAsync),
+        new("bgsave", PhaseStage.Routine, scene => ForkAsync(scene, "BGSAVE SCHEDULE", "rdb_bgsave_in_progress:0"))
+        {
+            NeedsValkey = true,
+        },
+        new("aof-rewrite", PhaseStage.Routine, scene => ForkAsync(scene, "BGREWRITEAOF", "aof_rewrite_in_progress:0"))
+        {
+            NeedsValkey = true,
+        },
+        new("failovers", PhaseStage.Routine, FailoversAsync) { NeedsValkey = true },
         new("console-restart", PhaseStage.Routine, scene => scene.Console.RestartAsync()),
         new("rolling-restart", PhaseStage.Routine, RollingRestartAsync),
-        new("resync", PhaseStage.Routine, ResyncAsync),
+        new("resync", PhaseStage.Routine, ResyncAsync) { NeedsValkey = true },
         new("deploy", PhaseStage.Routine, DeployAsync),
         new("scan", PhaseStage.Routine, ScanAsync),
         new("burst", PhaseStage.Routine, BurstAsync),
@@ -78,6 +84,13 @@ internal static class Routines
         {
             var primary = scene.Cluster.Primary(shard);
             await RestartAsync(scene, scene.Cluster.Replica(shard));
+            if (scene.Cluster.Nodes is not null)
+            {
+                // A node hands its shards over by itself, and gets them back.
+                await scene.WaitAsync(8, 12);
+                continue;
+            }
+
             await FailOverAsync(scene, shard);
             await RestartAsync(scene, primary);
         }

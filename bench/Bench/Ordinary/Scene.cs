@@ -4,7 +4,11 @@ namespace ShardConsole.Bench;
 
 /// <summary>One routine or trouble.</summary>
 /// <param name="Stage">Stages run in ascending order, and the seed orders the phases within each.</param>
-internal sealed record Phase(string Name, PhaseStage Stage, Func<Scene, Task> RunAsync);
+internal sealed record Phase(string Name, PhaseStage Stage, Func<Scene, Task> RunAsync)
+{
+    /// <summary>Our nodes have no fork, no failover command and no full sync.</summary>
+    public bool NeedsValkey { get; init; }
+}
 
 /// <summary>An outage and a leak come last, since they leave the cluster changed.</summary>
 internal enum PhaseStage

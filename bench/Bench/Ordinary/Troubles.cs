@@ -77,7 +77,7 @@ internal static class Troubles
     private static async Task LeakAsync(Scene scene)
     {
         var (jobs, seconds) = (CacheKeys.Families[CacheKeys.Jobs], scene.Between(180, 240));
-        var free = (CacheCluster.Shards * CacheServer.MaxMemoryBytes) - scene.Cluster.Sum("used_memory");
+        var free = scene.Cluster.FreeBytes;
         scene.Journal.Note($"{jobs.Prefix} keys without a TTL fill the free {free / 1e6:0} MB in about {seconds:0} s");
         scene.Load.Traffic = new Traffic(JobsPerSecond: free / seconds / jobs.ValueBytes);
         await ExpectAsync(scene, "memory|displaced|evict", LimitSeconds);

@@ -6,7 +6,7 @@ namespace ShardConsole.Bench.RealSize;
 /// <summary>Uses a control plane as its operator would: with default settings, the manual's policy and REST.</summary>
 internal sealed class Operator(ConsoleClient client) : IDisposable
 {
-    /// <summary>The stated CPU capacity of a server. No quota enforces it: it leaves the machine room for the clients.</summary>
+    /// <summary>The stated CPU capacity of a server. It leaves the machine room for the clients.</summary>
     public const int Millicores = 400;
 
     private const string Reason = "benchmark";
@@ -21,6 +21,7 @@ internal sealed class Operator(ConsoleClient client) : IDisposable
         var port = Peer.FreePorts(1)[0];
         var folder = Path.Combine(Peer.Folder, $"console-{port}");
         string[] command = ["dotnet", checkout.ControlPlane, "--data", folder, "--port", $"{port}", "--node-cpu", $"{Millicores}"];
+        Environment.SetEnvironmentVariable("SHARDCONSOLE_LocalCluster__AgentPath", Peer.NativeNode);
         var client = await ConsoleClient.StartAsync(
             [.. command, .. flags], folder, TimeProvider.System, p => cleanup.Add(p), log.WriteLine);
         await checkout.ApplyPolicyAsync(client);
@@ -72,7 +73,14 @@ internal sealed class Operator(ConsoleClient client) : IDisposable
     {
         foreach (var move in (await GetAsync($"plans/{plan}"))["moves"]!.AsArray())
         {
-            await PostAsync($"migrations/{move!["migrationId"]}/finish");
+            try
+            {
+                await PostAsync($"migrations/{move!["migrationId"]}/finish");
+            }
+            catch (InvalidOperationException e) when (e.Message.Contains("too-late", StringComparison.Ordinal))
+            {
+                // The window has ended already.
+            }
         }
 
         await Task.Delay(TimeSpan.FromSeconds(10));

@@ -14,7 +14,7 @@ internal sealed class Report
 
     public static void Begin(string title) => Console.WriteLine(
         $"\n{title}\n{"step",-16}{"MB",8}{"s",7}{"expected",9}{"wait ms",9}{"CPU ms",8}{"expected",9}{"stalled",9}{"forks",6}"
-        + $"{"errors",7}{"lost",5}");
+        + $"{"replica CPU ms",15}{"errors",7}{"lost",5}");
 
     /// <param name="servers">They stay up throughout the step.</param>
     /// <param name="isDirect">The step is the comparison, whose errors are not the product's.</param>
@@ -24,6 +24,7 @@ internal sealed class Report
         using var cleanup = new Cleanup();
         var client = cleanup.Add(new CheckedClient(servers[0], users, tag));
         var probes = servers.Select(server => cleanup.Add(new StallProbe(server))).ToList();
+        var (primaries, replicas) = (probes.FindAll(probe => !probe.IsReplica), probes.FindAll(probe => probe.IsReplica));
         var (forks, began) = (servers.Sum(server => server.Info("total_forks")), TimeProvider.System.GetTimestamp());
         var moved = await step();
         var took = TimeProvider.System.GetElapsedTime(began);
@@ -31,12 +32,14 @@ internal sealed class Report
         // Replicas repeat a deletion after their primary.
         await Task.Delay(2000);
         await Task.WhenAll(probes.Select(probe => probe.StopAsync()));
+        var probed = TimeProvider.System.GetElapsedTime(began);
         await client.StopAsync();
         forks = servers.Sum(server => server.Info("total_forks")) - forks;
         Console.WriteLine(
             $"{name,-16}{moved.Bytes / 1e6,8:0.0}{took.TotalSeconds,7:0.0}{moved.ExpectedSeconds,9:0.0}{client.LongestMs,9:0}"
-            + $"{probes.Max(probe => probe.FreezeMs),8:0}{moved.ExpectedStallMs,9:0}"
-            + $"{probes.Max(probe => probe.StalledMs) / took.TotalMilliseconds,9:0.0 %}{forks,6}{client.Errors.Count,7}{client.Lost,5}"
+            + $"{primaries.Max(probe => probe.FreezeMs),8:0}{moved.ExpectedStallMs,9:0}"
+            + $"{primaries.Max(probe => probe.StalledMs) / probed.TotalMilliseconds,9:0.0 %}{forks,6}"
+            + $"{replicas.Max(probe => (double?)probe.FreezeMs),15:0}{client.Errors.Count,7}{client.Lost,5}"
             + $"  {moved.Note} {client.Errors.FirstOrDefault()}".TrimEnd());
         if (!isDirect)
         {

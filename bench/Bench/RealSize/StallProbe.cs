@@ -11,6 +11,7 @@ internal sealed class StallProbe : IDisposable
     public StallProbe(Server server)
     {
         pipe = new RespPipe(server.Port);
+        IsReplica = pipe.Query("INFO", "replication")[0].Contains("role:slave", StringComparison.Ordinal);
         worker = new Worker(0.005, () =>
         {
             var (cpu, began) = (server.CpuMs(), TimeProvider.System.GetTimestamp());
@@ -20,6 +21,8 @@ internal sealed class StallProbe : IDisposable
             StalledMs += waited >= LeastStallMs ? waited : 0;
         });
     }
+
+    public bool IsReplica { get; }
 
     public double FreezeMs { get; private set; }
 

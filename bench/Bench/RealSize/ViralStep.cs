@@ -2,11 +2,11 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench.RealSize;
 
-/// <summary>Eight keys take one primary to its CPU capacity, until the manual's policy has relieved it.</summary>
+/// <summary>Eight keys ask for 140 % of one primary's CPU quota, until the manual's policy has relieved it.</summary>
 internal static class ViralStep
 {
     private const int Keys = 8, RampSeconds = 3, LimitSeconds = 180;
-    private const double Relieved = 0.8;
+    private const double Demand = 1.4, Relieved = 0.85;
 
     public static async Task<Moved> RunAsync(Operator console, IReadOnlyList<Server> servers, int users)
     {
@@ -28,6 +28,8 @@ internal static class ViralStep
             rate /= Math.Clamp(await BusiestAsync([hot], 250), 0.5, 2);
         }
 
+        rate *= Demand;
+        using var quota = CpuQuota.Apply([hot.ProcessId], Operator.Millicores, null);
         var isRelieved = false;
         for (var second = 0; second < LimitSeconds && !isRelieved; second++)
         {

@@ -45,6 +45,9 @@ internal sealed record Mix(string Name, IReadOnlyList<Tenant> Tenants)
     /// <summary>The third primary gets a quota below its demand, which the control plane is not told.</summary>
     public bool ThrottlesThird { get; init; }
 
+    /// <summary>Our nodes read their quota themselves, and announce no replicas while all of them lead.</summary>
+    public bool AppliesToNodes => !ThrottlesThird && !Tenants[0].ReadsReplica;
+
     private static Tenant Get(int primary, double perSecond) => new(primary, perSecond, "GET", Tenant.Key);
 
     private static Tenant Search(int primary, double perSecond) => new(primary, perSecond, "LPOS", Tenant.Key, "missing") { Create = List };

@@ -13,17 +13,17 @@ internal sealed record SituationRun(Situation Situation, bool IsWrong, double? N
     /// <summary>The stated capacity puts the first primary here before its trouble.</summary>
     private const double Usual = 0.4;
 
-    public static async Task<SituationRun> RunAsync(Engine engine, Situation situation)
+    public static async Task<SituationRun> RunAsync(Engine? engine, string name)
     {
         using var cleanup = new Cleanup();
-        var cluster = new TruthCluster(engine, cleanup);
+        var cluster = await TruthCluster.StartAsync(engine, cleanup, (trial, own) => own.Add(new Stage(trial)).StartCache(), Usual);
+        var situation = Situation.With(cluster.Keys).Single(known => known.Name == name);
         var stage = cleanup.Add(new Stage(cluster));
         stage.StartCache();
         situation.Prepare(stage);
         var console = await cluster.WatchAsync();
         var capacity = Math.Min(1000, (int)((await cluster.MeasureAsync(CalmSeconds))[0] / Usual));
-        await console.PutAsync(
-            "/api/v1/settings", new { servers = new[] { new { name = "*", cpuMillicores = capacity } }, reason = "benchmark" });
+        await cluster.StateCapacityAsync(console, capacity);
 
         situation.Begin(stage);
         var (began, namedAfter, server) = (TimeProvider.System.GetTimestamp(), (double?)null, default(JsonElement));

@@ -17,15 +17,11 @@ internal sealed class Stage(TruthCluster cluster) : IDisposable
     {
         for (var primary = 0; primary < 3; primary++)
         {
-            List<string> keys = [.. Keys("user:", primary).Take(30_000)];
+            List<string> keys = [.. cluster.Keys("user:", primary).Take(30_000)];
             Run(keys.Select(key => new[] { "SET", key, Value }), primary, pipeline: 500);
             Send(500, random => ["GET", keys[random.Next(keys.Count)]], primary);
         }
     }
-
-    /// <summary>Endless names that belong to a primary.</summary>
-    public static IEnumerable<string> Keys(string prefix, int primary = 0) => Enumerable.Range(0, int.MaxValue).Select(n => $"{prefix}{n}")
-        .Where(key => primary == SlotOf(key) switch { <= 5460 => 0, <= 10_922 => 1, _ => 2 });
 
     public static int SlotOf(string key) => Slot.Of(Encoding.ASCII.GetBytes(key));
 

@@ -19,7 +19,7 @@ internal sealed class TenantLoad : IDisposable
     public TenantLoad(Tenant tenant, int number, TruthCluster cluster)
     {
         // Each tenant has a segment of its own.
-        var segment = (tenant.Primary * 342) + 10 + number;
+        var segment = Enumerable.Range(0, 1024).Where(own => cluster.PrimaryOf(16 * own) == tenant.Primary).ElementAt(10 + number);
         var tag = Enumerable.Range(0, int.MaxValue).Select(n => $"{{t{n}}}").First(text => KeyName.SlotOfTag(text) / 16 == segment);
         (Tenant, this.cluster, Slot) = (tenant, cluster, tenant.Command.Contains(Tenant.Key) ? KeyName.SlotOfTag(tag) : null);
         using var pipe = new RespPipe(cluster.Ports[tenant.Primary]);

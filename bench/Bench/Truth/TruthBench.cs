@@ -21,7 +21,7 @@ internal static class TruthBench
         var only = Given.Only(
             "One mix or situation, or idle: the cost of watching",
             [.. Mix.All.Select(mix => mix.Name), .. Situation.All.Select(situation => situation.Name), "idle"]);
-        var engine = Given.Text("--engine", "", "Only Valkey or only Redis").AcceptOnlyFromAmong("valkey", "redis");
+        var engine = Given.Text("--engine", "", "Only Valkey, only Redis, or our nodes").AcceptOnlyFromAmong("valkey", "redis", "nodes");
         var command =
             new Command("truth", "The model of a server, and the promises of plans, against the kernel's CPU time.") { only, engine };
         command.SetAction((given, _) => RunAsync(given.GetValue(only), given.GetValue(engine)!));
@@ -30,8 +30,8 @@ internal static class TruthBench
 
     private static async Task<int> RunAsync(string? only, string product)
     {
-        var engines = Engine.Installed.Where(e => e.MigratesAtomically && e.Product.StartsWith(product, StringComparison.OrdinalIgnoreCase))
-            .ToList();
+        List<Engine?> engines = product == "nodes" ? [null]
+            : [.. Engine.Installed.Where(e => e.MigratesAtomically && e.Product.StartsWith(product, StringComparison.OrdinalIgnoreCase))];
         if (engines.Count == 0)
         {
             Console.WriteLine($"missing: {Engine.Install}");
@@ -41,16 +41,16 @@ internal static class TruthBench
         var (results, watching, runs) = (new List<Result>(), new List<double>(), new List<SituationRun>());
         foreach (var engine in engines)
         {
-            foreach (var mix in Mix.All.Where(mix => mix.Name == (only ?? mix.Name)))
+            foreach (var mix in Mix.All.Where(mix => mix.Name == (only ?? mix.Name) && (engine is not null || mix.AppliesToNodes)))
             {
-                Console.WriteLine($"\n{engine.Name}, {mix.Name}");
+                Console.WriteLine($"\n{engine?.Name ?? "our nodes"}, {mix.Name}");
                 results.Add(await RunAsync(engine, mix));
             }
 
-            foreach (var situation in Situation.All.Where(situation => situation.Name == (only ?? situation.Name)))
+            foreach (var situation in Situation.All.Where(s => s.Name == (only ?? s.Name) && (engine is not null || !s.NeedsDebug)))
             {
-                Console.WriteLine($"\n{engine.Name}, {situation.Name}");
-                runs.Add(await SituationRun.RunAsync(engine, situation));
+                Console.WriteLine($"\n{engine?.Name ?? "our nodes"}, {situation.Name}");
+                runs.Add(await SituationRun.RunAsync(engine, situation.Name));
             }
 
             watching.AddRange(only is null or "idle" ? [await WatchCostAsync(engine)] : []);
@@ -69,11 +69,13 @@ internal static class TruthBench
         return isTrue && harmful == 0 && watching.TrueForAll(percent => percent < 1) ? 0 : 1;
     }
 
-    private static async Task<Result> RunAsync(Engine engine, Mix mix)
+    private static async Task<Result> RunAsync(Engine? engine, Mix mix)
     {
         using var cleanup = new Cleanup();
-        var cluster = new TruthCluster(engine, cleanup);
-        var loads = mix.Tenants.Select((tenant, i) => cleanup.Add(new TenantLoad(tenant, i, cluster))).ToList();
+        List<TenantLoad> Start(TruthCluster servers, Cleanup owner, bool isOn) =>
+            [.. mix.Tenants.Select((tenant, i) => owner.Add(new TenantLoad(tenant, i, servers) { IsOn = isOn }))];
+        var cluster = await TruthCluster.StartAsync(engine, cleanup, (trial, owner) => Start(trial, owner, isOn: true), Busiest);
+        var loads = Start(cluster, cleanup, isOn: false);
         var (hot, own) = (mix.Tenants[0].ReadsReplica ? 3 : 0, loads.FindAll(load => load.Tenant.Primary == 0));
         var (idle, alone) = ((await cluster.MeasureAsync(AloneSeconds))[hot], new List<double>());
         foreach (var load in own)
@@ -89,8 +91,7 @@ internal static class TruthBench
         var console = await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(WatchSeconds - (2 * MeasureSeconds)));
         var capacity = Math.Min(1000, (int)((await cluster.MeasureAsync(MeasureSeconds))[hot] / Busiest));
-        await console.PutAsync(
-            "/api/v1/settings", new { servers = new[] { new { name = "*", cpuMillicores = capacity } }, reason = "benchmark" });
+        capacity = await cluster.StateCapacityAsync(console, capacity);
         var before = await cluster.MeasureAsync(MeasureSeconds);
 
         var causes = await CausesAsync(console, cluster.NameOf(hot));
@@ -135,7 +136,7 @@ internal static class TruthBench
         var path = $"/api/v1/plans/{(await console.PostAsync("/api/v1/plans", new { })).GetProperty("id")}";
         var plan = await console.GetAsync(path);
         Console.WriteLine($"  {plan.GetProperty("summary").GetProperty("reason")}");
-        if (plan.GetProperty("moves").GetArrayLength() == 0)
+        if (plan.GetProperty("moves").GetArrayLength() + plan.GetProperty("summary").GetProperty("transfers").GetInt32() == 0)
         {
             return null;
         }
@@ -152,17 +153,17 @@ internal static class TruthBench
     }
 
     /// <summary>Per cent of a core, with keys in all slots, and two hot slots of 4,000 and a million keys.</summary>
-    private static async Task<double> WatchCostAsync(Engine engine)
+    private static async Task<double> WatchCostAsync(Engine? engine)
     {
         using var cleanup = new Cleanup();
-        var cluster = new TruthCluster(engine, cleanup);
+        var cluster = await TruthCluster.StartAsync(engine, cleanup, (_, _) => { }, utilisation: 0.02);
         await using (var client = await new PeakCluster(cluster.Servers, cluster.Ports, []).ConnectAsync())
         {
             await Task.WhenAll(Enumerable.Range(0, 60_000).Select(key => client.GetDatabase().StringSetAsync($"key:{key}", key)));
         }
 
         var stage = cleanup.Add(new Stage(cluster));
-        foreach (var (key, neighbours) in Stage.Keys("key:").Zip([4000, 1_000_000]))
+        foreach (var (key, neighbours) in cluster.Keys("key:").Zip([4000, 1_000_000]))
         {
             stage.Run(Situation.Fill(key, neighbours));
             stage.Send(50, _ => ["GET", key]);
@@ -173,7 +174,7 @@ internal static class TruthBench
         await Task.Delay(TimeSpan.FromSeconds(MeasureSeconds));
         var percent = (await cluster.MeasureAsync(2 * MeasureSeconds)).Zip(without, (with, idle) => (with - idle) / 10).Max();
         await stage.CheckAsync();
-        Console.WriteLine($"\n{engine.Name}: watching costs a server up to {percent:0.00} % of a core.");
+        Console.WriteLine($"\n{engine?.Name ?? "our nodes"}: watching costs a server up to {percent:0.00} % of a core.");
         return percent;
     }
 

@@ -1,6 +1,6 @@
 namespace ShardConsole.Bench;
 
-/// <summary>Three primaries with a replica each. The primaries come first.</summary>
+/// <summary>Three primaries with a replica each, the primaries first; or three of our nodes.</summary>
 internal sealed class TruthCluster
 {
     private const int Primaries = 3;
@@ -8,8 +8,18 @@ internal sealed class TruthCluster
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private readonly Cleanup cleanup;
+    private readonly NodeTrio? nodes;
+    private readonly int nodeCapacity;
+    private int[]? leaders;
 
-    public TruthCluster(Engine engine, Cleanup cleanup)
+    private TruthCluster(int millicores, Cleanup cleanup)
+    {
+        (this.cleanup, nodes, nodeCapacity) = (cleanup, new NodeTrio(), millicores);
+        Ports = nodes.ClientPorts;
+        Servers = [.. Ports.Select((_, node) => cleanup.Add(nodes.Start(node, millicores, ["--max-memory-bytes", $"{1 << 30}"])))];
+    }
+
+    private TruthCluster(Engine engine, Cleanup cleanup)
     {
         (this.cleanup, Ports) = (cleanup, [.. Peer.FreePorts(2 * Primaries)]);
         var busPorts = Peer.FreePorts(Ports.Length);
@@ -40,7 +50,46 @@ internal sealed class TruthCluster
 
     public IReadOnlyList<Peer> Servers { get; }
 
-    public string NameOf(int server) => $"127.0.0.1:{Ports[server]}";
+    /// <summary>Starts the servers. A node is told its capacity at its start, so a trial cluster measures the load first.</summary>
+    /// <param name="engine">Null for our nodes.</param>
+    /// <param name="load">Starts the clients of the trial.</param>
+    /// <param name="utilisation">What that load is to be on the first node.</param>
+    public static async Task<TruthCluster> StartAsync(
+        Engine? engine, Cleanup cleanup, Action<TruthCluster, Cleanup> load, double utilisation)
+    {
+        if (engine is not null)
+        {
+            return new TruthCluster(engine, cleanup);
+        }
+
+        double used;
+        using (var trial = new Cleanup())
+        {
+            var first = await StartNodesAsync(1000, trial);
+            load(first, trial);
+            await first.MeasureAsync(2);
+            used = (await first.MeasureAsync(5))[0];
+        }
+
+        return await StartNodesAsync((int)(used / utilisation), cleanup);
+    }
+
+    public string NameOf(int server) => nodes is null ? $"127.0.0.1:{Ports[server]}" : NodeTrio.NameOf(server);
+
+    /// <summary>The primary that has a slot at the start.</summary>
+    public int PrimaryOf(int slot) => leaders?[slot] ?? slot switch { <= 5460 => 0, <= 10_922 => 1, _ => 2 };
+
+    /// <summary>Endless names that belong to a primary.</summary>
+    public IEnumerable<string> Keys(string prefix, int primary = 0) =>
+        Enumerable.Range(0, int.MaxValue).Select(n => $"{prefix}{n}").Where(key => PrimaryOf(Stage.SlotOf(key)) == primary);
+
+    /// <summary>States the servers' CPU capacity, and returns the one in force.</summary>
+    public async Task<int> StateCapacityAsync(ConsoleClient console, int millicores)
+    {
+        var servers = new[] { new { name = "*", cpuMillicores = millicores } };
+        await (nodes is null ? console.PutAsync("/api/v1/settings", new { servers, reason = "benchmark" }) : Task.CompletedTask);
+        return nodes is null ? millicores : nodeCapacity;
+    }
 
     public int ReplicaOf(int primaryPort) => Ports[Array.IndexOf(Ports, primaryPort) + Primaries];
 
@@ -57,8 +106,15 @@ internal sealed class TruthCluster
     public async Task<ConsoleClient> WatchAsync()
     {
         var folder = Path.Combine(Peer.Folder, $"console-{Ports[0]}");
-        string[] flags = ["--data", folder, "--port", "0", "--fleet", "redis", "--redis", NameOf(0), "--allow-moves"];
+        var flags = nodes?.ConsoleFlags ?? ["--port", "0", "--fleet", "redis", "--redis", NameOf(0), "--allow-moves"];
         return cleanup.Add(await ConsoleClient.StartAsync(
-            ["dotnet", .. Peer.Product("ControlPlane", flags)], folder, TimeProvider.System, p => cleanup.Add(p)));
+            ["dotnet", .. Peer.Product("ControlPlane", ["--data", folder, .. flags])], folder, TimeProvider.System, p => cleanup.Add(p)));
+    }
+
+    private static async Task<TruthCluster> StartNodesAsync(int millicores, Cleanup cleanup)
+    {
+        var cluster = new TruthCluster(millicores, cleanup);
+        cluster.leaders = await cluster.nodes!.SettleAsync();
+        return cluster;
     }
 }

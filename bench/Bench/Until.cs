@@ -1,4 +1,4 @@
-namespace ShardConsole.Bench.RealSize;
+namespace ShardConsole.Bench;
 
 /// <summary>Polls a condition.</summary>
 internal static class Until
