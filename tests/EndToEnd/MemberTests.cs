@@ -40,8 +40,8 @@ public sealed class MemberTests(ITestOutputHelper output)
 
         await Eventually.TrueAsync(
             "that one plan has given every node the same number of replicas and leaders",
-            async () => (await MembersAsync(rest)).All(m =>
-                (Stage(m), m.GetProperty("replicas").GetInt32(), m.GetProperty("leads").GetInt32()) == ("Serving", founded, own.Count)),
+            async () => (await MembersAsync(rest)).All(m => Stage(m) == "Serving" && m.GetProperty("leads").GetInt32() == own.Count)
+                && (await MapAsync(rest)).Shards.SelectMany(s => s.Replicas).CountBy(node => node).All(held => held.Value == founded),
             () => console.Output);
 
         // A script that still asks for the replicas separately keeps working.

@@ -61,23 +61,23 @@ public sealed class ReturningNodeTests
     [Fact]
     public async Task A_log_that_is_larger_than_the_heap_is_replayed()
     {
-        await using var cluster = await TestCluster.StartAsync(1, shardsPerNode: 16);
+        await using var cluster = await TestCluster.StartAsync(1, shardsPerNode: 32);
         var (node, value) = (cluster.Nodes[0], new string('v', 30_000));
         using (var writer = await RespConnection.OpenAsync(node.ClientPort))
         {
-            for (var i = 0; i < 3000; i++)
+            for (var i = 0; i < 6000; i++)
             {
                 Assert.Equal("OK", (await writer.ExecuteAsync("SET", $"key-{i}", value)).Text);
             }
         }
 
         await node.KillAsync();
-        node.Variables["DOTNET_GCHeapHardLimit"] = $"{64 << 20:x}";
+        node.Variables["DOTNET_GCHeapHardLimit"] = $"{128 << 20:x}";
         node.Start();
 
         await cluster.WaitUntilServingAsync();
         using var reader = await RespConnection.OpenAsync(node.ClientPort);
-        Assert.Equal("3000", (await reader.ExecuteAsync("DBSIZE")).Text);
+        Assert.Equal("6000", (await reader.ExecuteAsync("DBSIZE")).Text);
     }
 
     [Fact]
