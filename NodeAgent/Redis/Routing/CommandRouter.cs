@@ -108,7 +108,10 @@ internal sealed class CommandRouter(INodeView view)
         }
 
         // Gossip and the map still name a leader that has just stepped down. The election of its successor outlasts the short hold.
-        var isDecidedSoon = leader == view.Self && view.Replica(owner) is { } here && (here.Leader == leader || HasLiveQuorum(owner));
+        // A node without a replica hears of any successor only by gossip, which takes longer too.
+        var isDecidedSoon = view.Replica(owner) is { } here
+            ? leader == view.Self && (here.Leader == leader || HasLiveQuorum(owner))
+            : HasLiveQuorum(owner);
         return isDecidedSoon ? CommandRoute.AwaitOwner(segment) : CommandRoute.Hold(segment);
     }
 

@@ -179,6 +179,22 @@ public sealed class CommandRouterTests
         Assert.Equal(RouteKind.Answer, Resolve(mayBeStale: true).Kind);
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_node_without_a_replica_awaits_the_successor_of_a_stopped_leader(int down, bool awaits)
+    {
+        var outsider = new FakeNodeView(nodes: 3, segmentCount: 64) { Self = new NodeId(4) };
+        foreach (var node in outsider.Members.Keys.OrderBy(node => node != view.Self).Take(down))
+        {
+            outsider.Dead.Add(node);
+        }
+
+        var route = new CommandRouter(outsider).Resolve(0, false, false);
+
+        Assert.Equal(awaits ? CommandRoute.AwaitOwner(Segment) : CommandRoute.Hold(Segment), route);
+    }
+
     [Fact]
     public void Without_a_map_the_cluster_is_down()
     {
