@@ -60,7 +60,8 @@ internal static class HeatText
         { Kind: CauseKind.Tenant, MoveHelps: false } => "No primary can carry it alone. Spread its keys over several hash tags.",
         { Kind: CauseKind.Tenant } => "A plan can move it, or its neighbours, to another primary.",
         { Kind: CauseKind.HotKey, Name: null } => $"If no name follows within seconds, open {MonitorWindow}.",
-        { Kind: CauseKind.HotKey, MoveHelps: true } => "A plan can move it whole. Or cache it in the clients, or read it from replicas.",
+        { Kind: CauseKind.HotKey, MoveHelps: true } =>
+            "A plan can move it whole, unless it is pinned. Or cache it in the clients, or read it from replicas.",
         { Kind: CauseKind.HotKey } => "No move can split one key. Cache it in the clients, read it from replicas, or split it.",
         { Kind: CauseKind.BigKey } => "It stalls whichever server holds it. Split the key, or read it in parts, as HSCAN and LRANGE can.",
         { Kind: CauseKind.SlowCommand } => "It stalls whichever server runs it. Use a cheaper command, or smaller ranges.",

@@ -48,6 +48,7 @@ internal static class MemoryText
 
         var resident = memory.ResidentBytes is { } held ? $", {Words.Bytes(held)} resident{Of(memory.ContainerBytes, "stated")}" : "";
         var full = memory.FullAt is { } at ? FormattableString.Invariant($"; full at about {at.UtcDateTime:d MMM HH:mm} UTC") : "";
+        full = memory.UsedBytes > memory.MaxMemoryBytes ? "; full now" : full;
         return $"{Words.Bytes(memory.UsedBytes)} used{Of(memory.MaxMemoryBytes, "maxmemory")}{resident}{full}";
     }
 

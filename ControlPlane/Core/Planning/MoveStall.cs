@@ -42,6 +42,6 @@ internal sealed record MoveStall(string Server, long Keys, double ForkMs, double
 
         var needed = (long)Math.Ceiling(SlowHost * LongestMs / 1000) * 1000;
         return $"{Describe()}, which risks a failover with a cluster-node-timeout of {Words.Milliseconds(NodeTimeoutMs)}. "
-            + $"Raise it to at least {needed} on every server, or reduce the data first";
+            + $"Raise it to at least {needed} ms on every server, or reduce the data first";
     }
 }

@@ -14,6 +14,9 @@ internal sealed record MemoryReading(DateTimeOffset At, long Used, long Resident
 
     /// <summary>What replication's buffers fill once and then keep.</summary>
     public long Backlog { get; init; }
+
+    /// <summary>The process itself does not count towards maxmemory.</summary>
+    public bool CountsOnlyData { get; init; }
 }
 
 /// <summary>
@@ -78,7 +81,8 @@ internal sealed class MemoryMeter
         // Fixed overhead comes last. So does what maxmemory does not count, unless the container is the nearer limit.
         var isUsedNearer = (double)now.Used / maxMemory > ((double)now.Resident / server.ResidentLimit ?? 0);
         bool ComesLast(MemoryCause part) => IsBacklog(part, server) || part is { Kind: MemoryKind.Other, BytesPerSecond: null }
-            || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork);
+            || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork)
+            || (isUsedNearer && server.CountsOnlyData && part.Kind == MemoryKind.Other);
 
         var isCalm = 2 * now.Used < (maxMemory ?? server.ResidentLimit) && !(2 * now.Resident > server.ResidentLimit);
         var ranked = parts.Select(part => part with { Harmless = isCalm && part is { BytesPerSecond: null, Kind: not MemoryKind.BigKey } })

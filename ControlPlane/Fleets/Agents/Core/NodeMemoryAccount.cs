@@ -30,6 +30,7 @@ internal static class NodeMemoryAccount
             ResidentLimit = memory.Limit,
             Stated = memory.Limit,
             Backlog = UsualLogBytes,
+            CountsOnlyData = true,
         };
     }
 }

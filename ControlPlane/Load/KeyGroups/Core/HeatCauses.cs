@@ -63,7 +63,7 @@ internal static class HeatCauses
             Change = capacity.CpuMillicores > 0 ? HeatText.Change(causes, total / capacity.CpuMillicores ?? 0, isSeasonal) : null,
             Limits = account?.Limits,
             Host = account?.Host,
-            RoundTrip = account?.RoundTrip,
+            RoundTrip = node.Health == NodeHealth.Alive ? account?.RoundTrip : null,
             Split = account?.Split ?? LoadSplit.Counters,
             IsMostlyKeyless = account?.IsMostlyKeyless(capacity) == true,
         };

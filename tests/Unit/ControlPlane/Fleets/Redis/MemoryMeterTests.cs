@@ -56,6 +56,14 @@ public sealed class MemoryMeterTests
         Assert.Equal((first, 185 * Megabyte), ($"{memory.Causes[0].Kind}", memory.Causes.Sum(cause => cause.Bytes)));
     }
 
+    [Fact]
+    public void A_server_above_its_maxmemory_is_full_now_whatever_else_grows()
+    {
+        var memory = Enumerable.Range(0, 11).Select(poll => Poll(jobs: 160, gaps: 2 * poll)).ToList()[^1];
+
+        Assert.EndsWith("; full now", MemoryText.Totals(memory), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(40, 4000, false)]
     [InlineData(50, 4000, true)]
