@@ -35,6 +35,7 @@ internal sealed class LoadRecorder : ILoadRecorder
     /// <param name="time">Its ticks are the unit of the recorded times.</param>
     public LoadRecorder(LoadOptions options, TimeProvider time)
     {
+        Work = new WorkLog(time);
         capacity = options.SegmentCapacity;
         stripes = Math.Clamp(options.Stripes, 1, LoadOptions.MaxStripes);
         microsPerTick = 1e6 / time.TimestampFrequency;
@@ -82,7 +83,7 @@ internal sealed class LoadRecorder : ILoadRecorder
     }
 
     /// <inheritdoc/>
-    public WorkLog Work { get; } = new();
+    public WorkLog Work { get; }
 
     /// <inheritdoc/>
     public void Scanned(SegmentId segment, long keys)

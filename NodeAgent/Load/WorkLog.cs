@@ -11,7 +11,7 @@ internal readonly record struct KeylessTally(string Name, double Micros, long Co
 internal sealed record SlowTally(string Command, byte[] Key, int Calls, double Micros, double LongestMicros);
 
 /// <summary>Counts the CPU of work without a key, and of slow commands. Ticks are the stopwatch's. Safe for concurrent use.</summary>
-internal sealed class WorkLog
+internal sealed class WorkLog(TimeProvider time)
 {
     private const int MostSlow = 64, MostKeyBytes = 1024;
 
@@ -21,6 +21,8 @@ internal sealed class WorkLog
     private readonly Lock gate = new();
     private Dictionary<string, KeylessTally> keyless = [];
     private List<SlowTally> slow = [];
+
+    public long Now => time.GetTimestamp();
 
     /// <param name="name">A command of the table, or a name of <see cref="Shared.Contracts.NodeWork"/>.</param>
     public void Add(string name, long ticks, long count)
@@ -33,7 +35,7 @@ internal sealed class WorkLog
     }
 
     /// <summary>Times the calling thread until the result is disposed.</summary>
-    public Stretch Time(string name) => new(this, name, Stopwatch.GetTimestamp());
+    public Stretch Time(string name) => new(this, name, Now);
 
     public void AddSlow(string command, ReadOnlySpan<byte> key, long ticks)
     {
@@ -71,6 +73,6 @@ internal sealed class WorkLog
     /// <summary>The default value times nothing.</summary>
     internal readonly ref struct Stretch(WorkLog? log, string name, long began)
     {
-        public void Dispose() => log?.Add(name, ProcessorTime.Of(Stopwatch.GetTimestamp() - began), 0);
+        public void Dispose() => log?.Add(name, ProcessorTime.Of(log.Now - began), 0);
     }
 }

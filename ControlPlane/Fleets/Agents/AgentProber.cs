@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Runtime;
-using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;
 

@@ -1,7 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Load.Clients;
 

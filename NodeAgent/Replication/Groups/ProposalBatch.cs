@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -97,11 +96,11 @@ internal sealed class ProposalBatch(ShardReplica replica, MemoryBudget memory, C
     private void Apply(in Entry entry, ClientWrite write, ArrayBufferWriter<byte> reply)
     {
         reply.ResetWrittenCount();
-        var began = write.IsQuick ? 0 : Stopwatch.GetTimestamp();
+        var began = write.IsQuick ? 0 : replica.Work.Now;
         var wasExecuted = replica.Machine.Apply(entry, write.Protocol, reply).Outcome == ApplyOutcome.Applied;
         if (began != 0)
         {
-            write.Charge(ProcessorTime.Of(Stopwatch.GetTimestamp() - began));
+            write.Charge(ProcessorTime.Of(replica.Work.Now - began));
         }
 
         write.Record(wasExecuted ? ProposalOutcome.Applied : ProposalOutcome.NotOwned, reply.WrittenSpan);

@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents.Core;
 

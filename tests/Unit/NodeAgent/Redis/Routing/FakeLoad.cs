@@ -26,7 +26,7 @@ internal sealed class FakeLoad : ILoadRecorder
 
     public void Expect(SegmentId segment, long latencyTicks) => OnExpect?.Invoke();
 
-    public WorkLog Work { get; } = new();
+    public WorkLog Work { get; } = new(TimeProvider.System);
 
     public void Scanned(SegmentId segment, long keys) => Walked += keys;
 
