@@ -8,7 +8,6 @@ using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Timeline.Core;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Timeline;
 

@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Approval;
