@@ -69,7 +69,10 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
                 return false;
             }
 
-            _ = isUnfinished && incoming.Remove(other.Group.Id);
+            if (isUnfinished)
+            {
+                incoming.Remove(other.Group.Id);
+            }
         }
 
         large = (group, transfer, now);

@@ -38,7 +38,11 @@ internal sealed class NodeClientMeter
         }
 
         (closed, probes) = ((end, account), default);
-        _ = recent.Count == IntervalsPerMinute && recent.TryDequeue(out _);
+        if (recent.Count == IntervalsPerMinute)
+        {
+            recent.Dequeue();
+        }
+
         recent.Enqueue(new ClientSample(samples[0].From, end, figures));
         return recent.Last();
     }
