@@ -56,7 +56,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         snapshotSender = new SnapshotSender(hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var snapshots = new SnapshotOptions();
         snapshots.MaxStagedBytes = Math.Max(snapshots.MaxStagedBytes, options.Capacity.MemoryBytes / 2);
-        snapshotReceiver = new SnapshotReceiver(hub, snapshots);
+        snapshotReceiver = new SnapshotReceiver(hub, snapshots, group => new(group, store, Loop.Write, load.Work), () => Loop.Now);
         knowledge.Use(hub);
     }
 
@@ -125,6 +125,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
         writer.Start(Loop.Persisted);
         Loop.Ticked += snapshotSender.Tick;
+        Loop.Ticked += snapshotReceiver.Tick;
         Loop.Ticked += new DiskGuard(Loop, services, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
         if (Probe.Attached is not null && !Failpoint.Has("table.corrupt"))
         {
@@ -275,7 +276,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         {
             if (SnapshotPieceCodec.TryRead(copy, out var piece) && Loop.Find(piece.Group) is { } replica)
             {
-                snapshotReceiver.Receive(from, replica, piece, Loop.Now);
+                snapshotReceiver.Receive(from, replica, piece);
             }
         });
     }

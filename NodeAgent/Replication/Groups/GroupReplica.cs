@@ -132,7 +132,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     /// Hands a complete snapshot to Raft. False if its data cannot be read, or if an earlier one is still being installed, whose data
     /// must stay as they are; the leader then tries again.
     /// </summary>
-    public bool TryReceive(SnapshotRequest request, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts, long now)
+    public bool TryReceive(SnapshotRequest request, ReadOnlyMemory<byte> record, ReceivedSegments parts, long now)
     {
         Probe.HitIf(core.IsInstallingSnapshot, RarePath.SnapshotDuringInstall);
         if (core.IsInstallingSnapshot || !Stage(request.Mark, record, parts))
@@ -241,7 +241,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     public abstract ReadOnlyMemory<byte> SnapshotRecord { get; }
 
     /// <summary>Keeps a received snapshot's data until Raft takes its mark; false where they cannot be read.</summary>
-    public abstract bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts);
+    public abstract bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> record, ReceivedSegments parts);
 
     /// <summary>Drops the staged data, which Raft does not need.</summary>
     protected virtual void Unstage()

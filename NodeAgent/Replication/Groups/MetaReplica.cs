@@ -144,7 +144,7 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     public override IEnumerable<SnapshotPart> SnapshotParts() => [];
 
     /// <inheritdoc/>
-    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> received, IReadOnlyList<SnapshotPart> parts)
+    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> received, ReceivedSegments parts)
     {
         (staged, stagedRecord) = (MetaState.Decode(received.Span), received);
         return staged is not null;

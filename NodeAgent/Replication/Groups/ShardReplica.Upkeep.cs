@@ -72,33 +72,15 @@ internal sealed partial class ShardReplica
     }
 
     /// <inheritdoc/>
-    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> received, IReadOnlyList<SnapshotPart> parts)
+    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> received, ReceivedSegments parts)
     {
-        if (!TryReadRecord(received.Span, out var time))
+        if (!TryReadRecord(received.Span, out var time) || parts.All.Keys.Any(segment => segment.Value >= machine.Segments.Count))
         {
             return false;
         }
 
-        using var timed = Work.Time(NodeWork.Migrations);
-        var tables = new Dictionary<SegmentId, (SnapshotPart Part, SegmentTable? Table)>();
-        foreach (var part in parts)
-        {
-            var table = part.Chunks.Count == 0 ? null : new SegmentTable();
-            var known = part.Segment.Value < machine.Segments.Count && SegmentStateCodec.TryDecode(part.State.Span, new SegmentReplica(part.Segment));
-            if (!known || !tables.TryAdd(part.Segment, (part, table)) || (table is not null && !TryFill(table, part.Chunks)))
-            {
-                table?.Dispose();
-                foreach (var (_, filled) in tables.Values)
-                {
-                    filled?.Dispose();
-                }
-
-                return false;
-            }
-        }
-
         Unstage();
-        staged = new StagedSnapshot(mark, received, time, tables);
+        staged = new StagedSnapshot(mark, received, time, parts);
         return true;
     }
 
@@ -107,23 +89,12 @@ internal sealed partial class ShardReplica
     {
         var snapshot = StagedFor(mark);
         checkpoints.Replaced();
-        foreach (var segment in machine.Segments)
+        foreach (var segment in machine.Segments.Where(segment => !snapshot.Segments.All.ContainsKey(segment.Id)))
         {
-            if (!snapshot.Tables.TryGetValue(segment.Id, out var entry))
-            {
-                batch.RemoveCheckpoint(Id, segment.Id);
-                continue;
-            }
-
-            var writer = services.Store.BeginCheckpoint(Id, segment.Id);
-            foreach (var chunk in entry.Part.Chunks)
-            {
-                writer.Stage(batch, chunk);
-            }
-
-            writer.Finish(batch, entry.Part.AppliedIndex, entry.Part.State);
+            batch.RemoveCheckpoint(Id, segment.Id);
         }
 
+        snapshot.Segments.AddTo(batch);
         batch.SetRecord(Id, snapshot.Record);
     }
 
@@ -137,12 +108,12 @@ internal sealed partial class ShardReplica
         var absent = SegmentStateCodec.Encode(new SegmentReplica(default));
         foreach (var old in machine.Segments.ToList())
         {
-            var found = snapshot.Tables.TryGetValue(old.Id, out var entry);
+            var received = snapshot.Segments.All.GetValueOrDefault(old.Id);
             lock (Gate(old.Id))
             {
                 // A reader that still holds the old object must not find it served.
                 old.State = SegmentState.Absent;
-                if (!machine.TryRestore(old.Id, found ? entry.Part.State.Span : absent, entry.Table, found ? entry.Part.AppliedIndex : mark.Index))
+                if (!machine.TryRestore(old.Id, (received?.State ?? absent).Span, received?.Table, received?.AppliedIndex ?? mark.Index))
                 {
                     throw new InvalidDataException($"The state of segment {old.Id} of {Shard} was readable when it was received and is no longer.");
                 }
@@ -184,27 +155,13 @@ internal sealed partial class ShardReplica
     /// <inheritdoc/>
     protected override void Unstage()
     {
-        staged?.Dispose();
+        staged?.Segments.Discard();
         staged = null;
     }
 
     private StagedSnapshot StagedFor(SnapshotMark mark) => staged is { } snapshot && snapshot.Mark.Index == mark.Index && snapshot.Mark.Term == mark.Term
         ? snapshot
         : throw new InvalidOperationException($"Raft takes a snapshot of {Shard} at {mark.Index}, whose data were not received.");
-
-    private static bool TryFill(SegmentTable table, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
-    {
-        var decoder = new TableChunkDecoder(chunks.Count);
-        for (var i = 0; i < chunks.Count; i++)
-        {
-            if (decoder.Feed(chunks[i].Span, table) != (i == chunks.Count - 1 ? ChunkOutcome.Complete : ChunkOutcome.Taken))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
 
     private static bool HasExpiring(IReadOnlyList<SegmentReplica> owned)
     {
@@ -271,15 +228,5 @@ internal sealed partial class ShardReplica
         expiringUntil = entries.Count > 0 ? Core.LastIndex : 0;
     }
 
-    private sealed record StagedSnapshot(
-        SnapshotMark Mark, ReadOnlyMemory<byte> Record, long GroupTimeMs, Dictionary<SegmentId, (SnapshotPart Part, SegmentTable? Table)> Tables) : IDisposable
-    {
-        public void Dispose()
-        {
-            foreach (var (_, table) in Tables.Values)
-            {
-                table?.Dispose();
-            }
-        }
-    }
+    private sealed record StagedSnapshot(SnapshotMark Mark, ReadOnlyMemory<byte> Record, long GroupTimeMs, ReceivedSegments Segments);
 }

@@ -6,7 +6,7 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 internal sealed class SnapshotOptions
 {
     /// <summary>Bytes on their way to one receiver before its answers are awaited.</summary>
-    public long WindowBytes { get; set; } = Probe.Threshold(8 << 20, least: 4 << 10);
+    public long WindowBytes { get; set; } = Probe.Threshold(2 << 20, least: 4 << 10);
 
     /// <summary>Silence after which what is not answered is sent again, milliseconds; grows until an answer comes.</summary>
     public int RepeatMs { get; set; } = Probe.Threshold(1000, least: 50);

@@ -7,12 +7,12 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>Collects the pieces of snapshots; hands a complete one to its group, then steps its Raft message. All on the raft loop's thread.</summary>
-internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
+internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Func<GroupId, ReceivedSegments> newSegments, Func<long> clock)
 {
     private readonly Dictionary<GroupId, Incoming> incoming = [];
 
-    // The one transfer that may exceed SmallBytes, and when it last sent a piece.
-    private (GroupReplica Group, Incoming Transfer, long HeardAt)? large;
+    // The one transfer that may exceed SmallBytes.
+    private Incoming? large;
 
     /// <summary>Snapshots received completely.</summary>
     public long Received { get; private set; }
@@ -21,90 +21,107 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
     /// A piece has come. What is here already is answered again, and what lies behind a gap is left to the sender, who repeats it. A piece of a transfer that is not known here
     /// is refused, so that its sender begins anew.
     /// </summary>
-    public void Receive(NodeId from, GroupReplica group, in SnapshotPiece piece, long now)
+    public void Receive(NodeId from, GroupReplica group, in SnapshotPiece piece)
     {
         Failpoint.Hit("snapshot.receive");
-        var known = incoming.TryGetValue(group.Id, out var transfer) && transfer.Id == piece.Transfer && transfer.From == from;
-        if (!known && piece.Number == 0)
+        if (!incoming.TryGetValue(group.Id, out var transfer) || transfer.Id != piece.Transfer || transfer.From != from)
         {
-            incoming[group.Id] = transfer = new Incoming(from, piece.Transfer);
-            known = true;
+            if (piece.Number != 0)
+            {
+                Answer(from, piece.Transfer, piece.Number, accepted: false);
+                return;
+            }
+
+            Forget(group.Id);
+            incoming[group.Id] = transfer = new Incoming(group, from, piece.Transfer) { Segments = newSegments(group.Id) };
         }
 
-        if (known && (piece.Number > transfer!.Next || (piece.Number == transfer.Next && !TryTakeTurn(group, transfer, now))))
+        transfer.HeardAt = clock();
+        if (piece.Number < transfer.Answered)
         {
-            return;
+            Answer(from, transfer.Id, piece.Number, accepted: true);
         }
-
-        var accepted = known && (piece.Number < transfer!.Next || Take(group, transfer, piece, now));
-        if (known && !accepted)
-        {
-            incoming.Remove(group.Id);
-        }
-        else if (known && piece.Number == transfer!.Next)
+        else if (piece.Number == transfer.Next && transfer.Segments is { } segments && TryTakeTurn(transfer))
         {
             transfer.Next++;
+            Take(transfer, segments, piece);
         }
+    }
 
-        hub.Send(from, PeerLane.Control, PeerFrameKind.SnapshotAnswer, SnapshotPieceCodec.Answer(piece.Transfer, piece.Number, accepted));
+    /// <summary>Drops the transfers whose senders have given up or died.</summary>
+    public void Tick(long now)
+    {
+        foreach (var (group, transfer) in incoming)
+        {
+            if (now - transfer.HeardAt >= options.StallMs)
+            {
+                Forget(group);
+            }
+        }
     }
 
     /// <summary>The group is closed here: what has come for it is dropped.</summary>
-    public void Forget(GroupId group) => incoming.Remove(group);
-
-    // A snapshot takes twice its size beside the replica's old data. A node that returns after long needs one for every shard, and
-    // could not hold them all. A piece that is left unanswered is repeated by its sender.
-    private bool TryTakeTurn(GroupReplica group, Incoming transfer, long now)
+    public void Forget(GroupId group)
     {
-        if (transfer.Bytes <= options.SmallBytes)
+        if (incoming.Remove(group, out var transfer))
+        {
+            transfer.Segments?.Discard();
+            transfer.Segments = null;
+        }
+    }
+
+    // A snapshot is in memory beside the replica's old data. A node that returns after long needs one for every shard, and could not
+    // hold them all. A piece that is left unanswered is repeated by its sender.
+    private bool TryTakeTurn(Incoming transfer)
+    {
+        if (transfer.Bytes <= options.SmallBytes || large == transfer)
         {
             return true;
         }
 
-        if (large is { } other && other.Transfer != transfer && incoming.GetValueOrDefault(other.Group.Id) == other.Transfer)
+        if (large is not null && incoming.ContainsValue(large) && (large.Segments is not null || large.Group.Core.IsInstallingSnapshot))
         {
-            var isUnfinished = other.Transfer.Parts.Count > 0;
-            if (other.Group.Core.IsInstallingSnapshot || (isUnfinished && now - other.HeardAt < options.StallMs))
-            {
-                return false;
-            }
-
-            if (isUnfinished)
-            {
-                incoming.Remove(other.Group.Id);
-            }
-        }
-
-        large = (group, transfer, now);
-        return true;
-    }
-
-    private bool Take(GroupReplica group, Incoming transfer, in SnapshotPiece piece, long now)
-    {
-        var content = piece.Content.ToArray();
-        transfer.Bytes += content.Length;
-        if (transfer.Bytes > options.MaxStagedBytes)
-        {
-            hub.Complain($"The snapshot of {group.Id} from {transfer.From} exceeds this node's limit of {options.MaxStagedBytes} bytes, so the local replica cannot catch up. Move segments off that shard, or give this node more memory.");
             return false;
         }
 
-        switch (piece.Kind)
-        {
-            case SnapshotPieceKind.Segment:
-                transfer.Parts.Add(new SnapshotPart(piece.Segment, piece.AppliedIndex, content, new List<ReadOnlyMemory<byte>>()));
-                return true;
-            case SnapshotPieceKind.Chunk when transfer.Parts.Count > 0:
-                ((List<ReadOnlyMemory<byte>>)transfer.Parts[^1].Chunks).Add(content);
-                return true;
-            case SnapshotPieceKind.End:
-                return Complete(group, transfer, content, now);
-            default:
-                return false;
-        }
+        large = transfer;
+        return true;
     }
 
-    private bool Complete(GroupReplica group, Incoming transfer, byte[] content, long now)
+    private void Take(Incoming transfer, ReceivedSegments segments, in SnapshotPiece piece)
+    {
+        var (content, number, isLast) = (piece.Content.ToArray(), piece.Number, piece.Kind == SnapshotPieceKind.End);
+        transfer.Bytes += content.Length;
+        if (transfer.Bytes > options.MaxStagedBytes)
+        {
+            hub.Complain($"The snapshot of {transfer.Group.Id} from {transfer.From} exceeds this node's limit of {options.MaxStagedBytes} bytes, so the local replica cannot catch up. Move segments off that shard, or give this node more memory.");
+            Settle(transfer, number, accepted: false);
+            return;
+        }
+
+        var isValid = piece.Kind switch
+        {
+            SnapshotPieceKind.Segment => segments.TryBegin(piece.Segment, piece.AppliedIndex, content),
+            SnapshotPieceKind.Chunk => segments.TryAdd(content),
+            _ => isLast && segments.TryEndSegment(),
+        };
+        if (!isValid)
+        {
+            Settle(transfer, number, accepted: false);
+            return;
+        }
+
+        // The answer waits for the disk, so that the sender's window bounds the queue.
+        segments.WhenStored(() =>
+        {
+            if (transfer.Segments is not null)
+            {
+                Settle(transfer, number, accepted: !isLast || TryComplete(transfer, segments, content));
+            }
+        });
+    }
+
+    private bool TryComplete(Incoming transfer, ReceivedSegments segments, byte[] content)
     {
         var length = content.Length < 4 ? -1 : BinaryPrimitives.ReadInt32LittleEndian(content);
         if (length < 0 || length > content.Length - 4)
@@ -117,27 +134,49 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
             return false;
         }
 
-        if (!group.TryReceive(request, content.AsMemory(4, length), transfer.Parts, now))
+        if (!transfer.Group.TryReceive(request, content.AsMemory(4, length), segments, clock()))
         {
             return false;
         }
 
         // The transfer itself stays known, in case the answer is lost.
-        transfer.Parts.Clear();
+        transfer.Segments = null;
         Received++;
         return true;
     }
 
-    private sealed class Incoming(NodeId from, ulong id)
+    private void Settle(Incoming transfer, uint number, bool accepted)
     {
+        transfer.Answered = number + 1;
+        if (!accepted)
+        {
+            Forget(transfer.Group.Id);
+        }
+
+        Answer(transfer.From, transfer.Id, number, accepted);
+    }
+
+    private void Answer(NodeId to, ulong transfer, uint number, bool accepted) =>
+        hub.Send(to, PeerLane.Control, PeerFrameKind.SnapshotAnswer, SnapshotPieceCodec.Answer(transfer, number, accepted));
+
+    private sealed class Incoming(GroupReplica group, NodeId from, ulong id)
+    {
+        public GroupReplica Group => group;
+
         public NodeId From => from;
 
         public ulong Id => id;
 
         public uint Next { get; set; }
 
+        /// <summary>The pieces from here up to <see cref="Next"/> wait for the disk.</summary>
+        public uint Answered { get; set; }
+
         public long Bytes { get; set; }
 
-        public List<SnapshotPart> Parts { get; } = [];
+        public long HeardAt { get; set; }
+
+        /// <summary>Null once the transfer is complete or dropped.</summary>
+        public ReceivedSegments? Segments { get; set; }
     }
 }

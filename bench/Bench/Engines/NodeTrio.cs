@@ -7,6 +7,9 @@ internal sealed class NodeTrio
 {
     public const int Count = 3;
 
+    /// <summary>A shard's first leader hands over to the preferred one within this time.</summary>
+    private static readonly TimeSpan Steady = TimeSpan.FromSeconds(3);
+
     private readonly IReadOnlyList<int>[] ports = [.. Enumerable.Range(0, Count).Select(_ => Peer.FreePorts(4))];
     private readonly int consolePort = Peer.FreePorts(1)[0];
 
@@ -40,8 +43,11 @@ internal sealed class NodeTrio
         var (clients, leaders) = (ClientPorts, Array.Empty<int>());
         await Until.TrueAsync("every node leads its shards", async () =>
         {
+            var before = leaders;
+            await Task.Delay(Steady);
             leaders = Array.ConvertAll(await SlotPorts.ReadAsync(clients), port => Array.IndexOf(clients, port));
-            return !leaders.Contains(-1) && Enumerable.Range(0, Count).All(node => leaders.Count(node) > 0.29 * leaders.Length);
+            return leaders.SequenceEqual(before) && !leaders.Contains(-1)
+                && Enumerable.Range(0, Count).All(node => leaders.Count(node) > 0.29 * leaders.Length);
         });
         return leaders;
     }

@@ -22,15 +22,27 @@ internal sealed class NodeServers(Operator console)
         return servers;
     }
 
-    /// <summary>Kills the last node, waits for the failover, and measures the node's return.</summary>
-    public async Task RestartAsync(Report report, List<Server> servers, int users)
+    /// <summary>Freezes the last node until the others lead, kills it, and measures its return.</summary>
+    /// <param name="meanwhile">Runs during its absence.</param>
+    public async Task RestartAsync(Report report, string step, int users, Action<Server> meanwhile)
     {
+        var servers = await ServingAsync(3);
         int Led() => servers[0].Owners().Count(port => port == servers[^1].Port);
         using var killed = Process.GetProcessById(servers[^1].ProcessId);
         var (led, resident) = (Led(), killed.WorkingSet64);
-        killed.Kill();
-        await Until.TrueAsync("the others lead", () => servers[0].Owners().All(port => port != 0 && port != servers[^1].Port));
-        await report.MeasureAsync("return", servers[..^1], users, async () =>
+        Native.Signal(killed.Id, Native.SigStop);
+        try
+        {
+            await Until.TrueAsync("the others lead", () => servers[0].Owners().All(port => port != 0 && port != servers[^1].Port));
+            await Task.Delay(5000);
+            meanwhile(servers[0]);
+        }
+        finally
+        {
+            killed.Kill();
+        }
+
+        await report.MeasureAsync(step, servers[..^1], users, async () =>
         {
             await Until.TrueAsync("the node leads again", () => Led() >= led);
             await Task.Delay(5000);
@@ -39,13 +51,17 @@ internal sealed class NodeServers(Operator console)
         });
     }
 
-    /// <summary>The comparison for a return: a shard's leadership goes to each replica in turn.</summary>
+    /// <summary>The comparison for a return: the shards of one node go to each replica in turn, and so back to it.</summary>
     public async Task<Moved> TransferAsync()
     {
-        var shard = (await console.GetAsync("shards"))[0]!;
-        foreach (var node in shard["replicas"]!.AsArray().Select(id => $"{id}").OrderBy(id => id == $"{shard["leader"]}"))
+        var shards = (await console.GetAsync("shards")).AsArray().OfType<JsonNode>().GroupBy(shard => $"{shard["leader"]}").Last();
+        foreach (var node in shards.First()["replicas"]!.AsArray().Select(id => $"{id}").OrderBy(id => id == shards.Key))
         {
-            await console.PostAsync($"shards/{shard["id"]}/leader", new { to = node, reason = "benchmark" });
+            foreach (var shard in shards)
+            {
+                await console.PostAsync($"shards/{shard["id"]}/leader", new { to = node, reason = "benchmark" });
+            }
+
             await Task.Delay(4000);
         }
 

@@ -39,7 +39,8 @@ internal sealed class RealSizeRun(Checkout checkout, double scale, Report report
         WriteUsers("our nodes", servers, NodeBytes);
         await ViralAsync(console, servers);
         await report.MeasureAsync("leader transfer", servers, users, nodes.TransferAsync);
-        await nodes.RestartAsync(report, servers, users);
+        await nodes.RestartAsync(report, "return", users, _ => { });
+        await nodes.RestartAsync(report, "late return", users, seed => DataSet.WriteUsers(seed, users));
         await console.PostAsync("members");
         await FillAndDrainAsync(console, await nodes.ServingAsync(4));
     }

@@ -90,7 +90,7 @@ public sealed class CheckpointRoundTests : IDisposable
 
         // The leader's snapshot is of later, and what is queued is of before.
         var mark = new SnapshotMark(9, 2, Voters);
-        await OnLoopAsync(() => Assert.True(replica.Stage(mark, replica.RecordNow(), [Newer()])));
+        await OnLoopAsync(() => Assert.True(replica.Stage(mark, replica.RecordNow(), Newer())));
         var ready = new Ready(null, [], mark, [], [], [], [], true);
         await CommitAsync(
             await batches.NextAsync(Guard),
@@ -124,7 +124,7 @@ public sealed class CheckpointRoundTests : IDisposable
         {
             log.Append([written]);
             replica.ApplyAll([written]);
-            Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), [Newer()], 0));
+            Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), Newer(), 0));
             var ready = replica.Core.TakeReady();
             StoreFolder.MustCommit(store, batch =>
             {
@@ -182,15 +182,15 @@ public sealed class CheckpointRoundTests : IDisposable
     [Fact]
     public Task A_second_snapshot_is_refused_until_the_first_is_installed() => OnLoopAsync(() =>
     {
-        Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), [Newer()], 0));
+        Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), Newer(), 0));
         var ready = replica.Core.TakeReady();
 
-        Assert.False(replica.TryReceive(Request(12), replica.RecordNow(), [], 0));
+        Assert.False(replica.TryReceive(Request(12), replica.RecordNow(), Received(), 0));
 
         replica.Persisted(ready);
         replica.Core.Advance(ready);
         Assert.Equal("new", MachineScript.Look(machine.Segment(MachineScript.Segment), "k"));
-        Assert.True(replica.TryReceive(Request(12), replica.RecordNow(), [], 0));
+        Assert.True(replica.TryReceive(Request(12), replica.RecordNow(), Received(), 0));
     });
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed class CheckpointRoundTests : IDisposable
         byte[] own = [1, 2, 3];
         var meta = Meta(new GroupLog(new HardState(1, 0, 20), new SnapshotMark(20, 1, Voters)), own);
 
-        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), [], 0));
+        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), Received(), 0));
 
         Assert.Equal(own, meta.SnapshotRecord.ToArray());
     }
@@ -213,7 +213,7 @@ public sealed class CheckpointRoundTests : IDisposable
         held.Append([entry]);
         meta.ApplyAll([entry]);
         options.MinMetaLogBytes = 0;
-        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), [], 0));
+        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), Received(), 0));
         var ready = meta.Core.TakeReady();
         meta.AddSnapshotTo(new StoreBatch(), ready.Snapshot!);
 
@@ -251,7 +251,7 @@ public sealed class CheckpointRoundTests : IDisposable
             var batch = new StoreBatch();
             if (received)
             {
-                Assert.True(meta.Stage(first, state, []));
+                Assert.True(meta.Stage(first, state, Received()));
                 meta.AddSnapshotTo(new StoreBatch(), first);
             }
 
@@ -285,13 +285,17 @@ public sealed class CheckpointRoundTests : IDisposable
         return new MetaReplica(new MetaMachine(), core, held, record, loop, services);
     }
 
-    private static SnapshotPart Newer()
+    private ReceivedSegments Received() => new(replica.Id, store, step => StoreFolder.MustCommit(store, step.AddTo), replica.Work);
+
+    private ReceivedSegments Newer()
     {
         var newer = MachineScript.NewMachine(owned: true).Segment(MachineScript.Segment);
         using var table = MachineScript.Table(("k", "new"));
-        var chunks = new List<ReadOnlyMemory<byte>>();
-        TableChunkCodec.EncodeTable(table, TableChunkCodec.DefaultChunkBytes, c => chunks.Add(c.ToArray()));
-        return new SnapshotPart(MachineScript.Segment, 9, SegmentStateCodec.Encode(newer), chunks);
+        var received = Received();
+        received.TryBegin(MachineScript.Segment, 9, SegmentStateCodec.Encode(newer));
+        TableChunkCodec.EncodeTable(table, TableChunkCodec.DefaultChunkBytes, chunk => received.TryAdd(chunk.ToArray()));
+        Assert.True(received.TryEndSegment());
+        return received;
     }
 
     /// <summary>The value in the segment's checkpoint; null while there is none.</summary>

@@ -11,7 +11,7 @@ internal sealed class LoopGroup(GroupId id, RaftCore core, GroupLog log, RaftLoo
     public List<byte[]> Texts { get; } = [];
 
     /// <summary>Parts of the last snapshot that was received.</summary>
-    public IReadOnlyList<SnapshotPart> Staged { get; private set; } = [];
+    public ReceivedSegments? Staged { get; private set; }
 
     /// <summary>Called whenever the group's leader is asked what it owes.</summary>
     public Action? Stepped { get; set; }
@@ -31,9 +31,9 @@ internal sealed class LoopGroup(GroupId id, RaftCore core, GroupLog log, RaftLoo
 
     public override IEnumerable<SnapshotPart> SnapshotParts() => [];
 
-    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts)
+    public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> record, ReceivedSegments parts)
     {
-        Staged = [.. parts];
+        Staged = parts;
         return true;
     }
 

@@ -1,10 +1,14 @@
 using System.Buffers;
-using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.NodeAgent.State.Machines;
+using ShardConsole.Unit.NodeAgent.Store;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
@@ -12,12 +16,23 @@ namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 /// <summary>Snapshots on their way over a connection that may end.</summary>
 public sealed class SnapshotTransferTests : IDisposable
 {
+    private const int ValueBytes = 6000;
+    private static readonly SegmentId Segment = new(4);
     private static readonly NodeId Sender = new(2);
     private readonly PeerHub hub = new(new NodeId(1), new byte[32], new PeerOptions(), _ => null, new FakeTimeProvider());
     private readonly LoopGroup group = LoopGroup.Of(1, new RaftLoopOptions(), 1, 2, 3);
     private readonly SnapshotOptions options = new() { WindowBytes = 10 };
+    private readonly StoreFolder folder = new();
+    private readonly Queue<StoreStep> steps = [];
+    private readonly NodeStore store;
 
-    public void Dispose() => hub.Dispose();
+    public SnapshotTransferTests() => store = folder.Open();
+
+    public void Dispose()
+    {
+        hub.Dispose();
+        folder.Dispose();
+    }
 
     [Fact]
     public void What_is_not_answered_goes_again_less_and_less_often_until_the_transfer_is_given_up()
@@ -45,51 +60,98 @@ public sealed class SnapshotTransferTests : IDisposable
     [Fact]
     public void A_transfer_goes_on_where_the_connection_ended_and_every_piece_is_taken_once()
     {
-        var receiver = new SnapshotReceiver(hub, options);
-        var window = new SnapshotWindow(options, 0);
-        SentPiece[] pieces =
-        [
-            window.Add(SnapshotPieceKind.Segment, new SegmentId(4), 7, "state"u8.ToArray()), window.Add(SnapshotPieceKind.Chunk, default, 0, "one"u8.ToArray()),
-            window.Add(SnapshotPieceKind.Chunk, default, 0, "two"u8.ToArray()), window.Add(SnapshotPieceKind.End, default, 0, End()),
-        ];
+        var receiver = Receiver(options);
 
         // The second is lost with the connection, and the answers to the others too: all go again, the last one once more after that.
-        foreach (var number in new[] { 0, 2, 3, 0, 1, 2, 3, 3 })
-        {
-            Receive(receiver, 9, pieces[number]);
-        }
+        Receive(receiver, 9, [0, 2, 3, 0, 1, 2, 3, 3]);
+        Commit();
 
         Assert.Equal(1, receiver.Received);
-        var part = Assert.Single(group.Staged);
-        Assert.Equal((new SegmentId(4), 7UL), (part.Segment, part.AppliedIndex));
-        Assert.Equal(["one", "two"], part.Chunks.Select(c => Encoding.UTF8.GetString(c.Span)));
+        var (id, segment) = Assert.Single(group.Staged!.All);
+        Assert.Equal((Segment, 7UL, 2), (id, segment.AppliedIndex, segment.Writer.ChunkCount));
+        Assert.True(segment.Table!.TryGet("k"u8, out var value) && value.Bytes.Length == ValueBytes);
+    }
+
+    [Fact]
+    public void Raft_gets_a_snapshot_once_its_data_are_stored_and_installs_it_with_a_small_commit()
+    {
+        var receiver = Receiver(options);
+        Receive(receiver, 9, [0, 1, 2, 3]);
+        Assert.Null(group.Staged);
+
+        Commit();
+        Assert.Null(store.ReadCheckpoint(group.Id, Segment));
+        StoreFolder.MustCommit(store, batch =>
+        {
+            group.Staged!.AddTo(batch);
+            Assert.InRange(batch.Bytes, 0, ValueBytes / 10);
+        });
+
+        // The replica is closed before it hears of the commit.
+        group.Staged!.Discard();
+        Commit();
+        store.CollectGarbage(100, out _);
+        using var reader = store.ReadCheckpoint(group.Id, Segment)!;
+        Assert.Equal([ChunkReadStatus.Chunk, ChunkReadStatus.Chunk], [reader.ReadNext(out _), reader.ReadNext(out _)]);
+    }
+
+    [Theory]
+    [InlineData("stalled")]
+    [InlineData("replaced")]
+    [InlineData("closed")]
+    public void A_transfer_that_is_dropped_never_reaches_Raft_and_its_chunks_become_garbage(string how)
+    {
+        var receiver = Receiver(options);
+        Receive(receiver, 9, [0, 1, 2, 3]);
+
+        receiver.Tick(how == "stalled" ? options.StallMs : 0);
+        Receive(receiver, 10, how == "replaced" ? [0] : []);
+        receiver.Forget(how == "closed" ? group.Id : default);
+        Commit();
+
+        Assert.Null(group.Staged);
+        store.CollectGarbage(0, out var garbage);
+        Assert.Equal(1, garbage);
+    }
+
+    [Fact]
+    public void A_segment_that_lacks_its_last_chunk_is_refused()
+    {
+        var receiver = Receiver(options);
+        Receive(receiver, 9, [0, 1]);
+
+        receiver.Receive(Sender, group, new SnapshotPiece(9, 2, group.Id, SnapshotPieceKind.End, default, 0, End()));
+        Commit();
+
+        Assert.Equal(0, receiver.Received);
     }
 
     [Fact]
     public void Pieces_of_a_transfer_that_is_not_known_here_are_not_taken()
     {
-        var receiver = new SnapshotReceiver(hub, options);
-        Receive(receiver, 8, new SentPiece(0, SnapshotPieceKind.Segment, new SegmentId(4), 7, default));
-        Receive(receiver, 9, new SentPiece(1, SnapshotPieceKind.End, default, 0, End()));
+        var receiver = Receiver(options);
+        Receive(receiver, 8, [0, 1, 2]);
+        Receive(receiver, 9, [3]);
+        Commit();
         Assert.Equal(0, receiver.Received);
 
-        Receive(receiver, 8, new SentPiece(1, SnapshotPieceKind.End, default, 0, End()));
+        Receive(receiver, 8, [3]);
+        Commit();
         Assert.Equal(1, receiver.Received);
     }
 
     [Theory]
-    [InlineData(5, 0, 1)]
-    [InlineData(6, 0, 0)]
-    [InlineData(6, 20_000, 1)]
-    public void A_large_snapshot_waits_for_another_unless_that_has_stalled(int bytes, long now, int received)
+    [InlineData(2 * ValueBytes, 0, 1)]
+    [InlineData(100, 0, 0)]
+    [InlineData(100, 20_000, 1)]
+    public void A_large_snapshot_waits_for_another_unless_that_has_stalled(int smallBytes, long now, int received)
     {
-        var receiver = new SnapshotReceiver(hub, new SnapshotOptions { SmallBytes = 5 });
-        var other = LoopGroup.Of(2, new RaftLoopOptions(), 1, 2, 3);
-        Receive(receiver, 9, new SentPiece(0, SnapshotPieceKind.Segment, default, 7, new byte[6]));
-        Receive(receiver, 9, new SentPiece(1, SnapshotPieceKind.Chunk, default, 0, new byte[6]));
+        var receiver = Receiver(new SnapshotOptions { SmallBytes = smallBytes });
+        Receive(receiver, 9, [0, 1, 2]);
 
-        receiver.Receive(Sender, other, new SnapshotPiece(8, 0, other.Id, SnapshotPieceKind.Segment, default, 7, new byte[bytes]), now);
-        receiver.Receive(Sender, other, new SnapshotPiece(8, 1, other.Id, SnapshotPieceKind.End, default, 0, End()), now);
+        receiver.Tick(now);
+        Receive(receiver, 8, [0, 1, 2, 3], LoopGroup.Of(2, new RaftLoopOptions(), 1, 2, 3));
+        Commit();
 
         Assert.Equal(received, receiver.Received);
     }
@@ -99,19 +161,42 @@ public sealed class SnapshotTransferTests : IDisposable
     {
         var log = new SaidLog<PeerHub>();
         using var heard = new PeerHub(new NodeId(1), new byte[32], new PeerOptions(), _ => null, new FakeTimeProvider(), log: log);
-        var receiver = new SnapshotReceiver(heard, new SnapshotOptions { MaxStagedBytes = 10 });
-        Receive(receiver, 9, new SentPiece(0, SnapshotPieceKind.Segment, new SegmentId(4), 7, new byte[6]));
+        var receiver = Receiver(new SnapshotOptions { MaxStagedBytes = 1000 }, heard);
+        Receive(receiver, 9, [0]);
         Assert.Empty(log.Sentences);
 
-        Receive(receiver, 9, new SentPiece(1, SnapshotPieceKind.Chunk, default, 0, new byte[6]));
-        Receive(receiver, 9, new SentPiece(2, SnapshotPieceKind.End, default, 0, End()));
+        Receive(receiver, 9, [1, 2, 3]);
+        Commit();
 
         Assert.Equal(0, receiver.Received);
-        Assert.Contains("limit of 10 bytes", Assert.Single(log.Sentences), StringComparison.Ordinal);
+        Assert.Contains("limit of 1000 bytes", Assert.Single(log.Sentences), StringComparison.Ordinal);
     }
 
-    private void Receive(SnapshotReceiver receiver, ulong transfer, SentPiece piece) => receiver.Receive(
-        Sender, group, new SnapshotPiece(transfer, piece.Number, group.Id, piece.Kind, piece.Segment, piece.AppliedIndex, piece.Content.Span), 0);
+    private SnapshotReceiver Receiver(SnapshotOptions limits, PeerHub? peers = null) =>
+        new(peers ?? hub, limits, id => new(id, store, steps.Enqueue, new(TimeProvider.System)), () => 0);
+
+    // The pieces are a segment, its two chunks and the end.
+    private void Receive(SnapshotReceiver receiver, ulong transfer, int[] numbers, LoopGroup? to = null)
+    {
+        using var table = MachineScript.Table(("k", new string('v', ValueBytes)));
+        List<(SnapshotPieceKind Kind, byte[] Content)> pieces = [(SnapshotPieceKind.Segment, SegmentStateCodec.Encode(new(Segment)))];
+        TableChunkCodec.EncodeTable(table, 4096, chunk => pieces.Add((SnapshotPieceKind.Chunk, chunk.ToArray())));
+        pieces.Add((SnapshotPieceKind.End, End()));
+        to ??= group;
+        foreach (var number in numbers)
+        {
+            receiver.Receive(Sender, to, new SnapshotPiece(transfer, (uint)number, to.Id, pieces[number].Kind, Segment, 7, pieces[number].Content));
+        }
+    }
+
+    private void Commit()
+    {
+        while (steps.TryDequeue(out var step))
+        {
+            StoreFolder.MustCommit(store, step.AddTo);
+            step.Written();
+        }
+    }
 
     private static byte[] End()
     {
