@@ -7,6 +7,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     PeakBench.Create(),
     OrdinaryBench.Create(),
     ShardConsole.Bench.RealSize.RealSizeBench.Create(),
+    ShardConsole.Bench.Control.ControlBench.Create(),
     ScaleBench.Create(),
     TruthBench.Create(),
     WatchBench.Create(),

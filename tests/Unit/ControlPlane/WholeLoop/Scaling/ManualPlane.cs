@@ -23,14 +23,24 @@ internal sealed class ManualPlane : IAsyncDisposable
     private readonly PlanJob planner;
     private readonly RolloutDriver rollout;
 
-    public ManualPlane(HostSettings settings, DataFolder folder, SimulatedFleet fleet, IProvisioner provisioner, TimeProvider time)
+    public ManualPlane(HostSettings settings, DataFolder folder, IFleet fleet, IProvisioner? provisioner, TimeProvider time)
     {
-        var collection = new ServiceCollection().AddLogging().AddSingleton(provisioner);
+        var collection = new ServiceCollection().AddLogging();
         ControlPlaneHost.AddAll(collection, settings, folder, new ModelClock(time, ModelClockAnchor.Fresh(time.GetUtcNow(), 1)));
+        if (provisioner is not null)
+        {
+            collection.AddSingleton(provisioner);
+        }
+
+        if (fleet is SimulatedFleet simulated)
+        {
+            collection.AddSingleton(simulated);
+        }
+
         services = collection.AddSingleton(time).AddSingleton(fleet).BuildServiceProvider();
         planner = Create<PlanJob>();
         rollout = Create<RolloutDriver>((Func<double>)(() => Get<LoadIntake>().Live?.ClientP99Ms ?? double.NaN));
-        Get<LoadIntake>().Taken += fleet.Reported;
+        Get<LoadIntake>().Taken += report => (fleet as SimulatedFleet)?.Reported(report);
     }
 
     public T Get<T>()
@@ -51,6 +61,15 @@ internal sealed class ManualPlane : IAsyncDisposable
         await planner.PollAsync(default);
         await Get<MembershipPlans>().LookAsync(default);
     }
+
+    /// <summary>Plans for load only.</summary>
+    public async Task ControlAsync()
+    {
+        await Get<ScoreKeeper>().RefreshAsync(default);
+        await planner.PollAsync(default);
+    }
+
+    public Task RollOutAsync() => rollout.TurnAsync(default);
 
     public async Task RecordAsync()
     {
