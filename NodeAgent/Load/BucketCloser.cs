@@ -100,6 +100,7 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
             [.. recorder.CloseSampling().Samples()])
         {
             Keyless = keyless,
+            WritePathMicros = recorder.Work.TakeWritePathMicros(),
         };
         var (view, segments) = composer.Close(input);
         Volatile.Write(ref last, view);

@@ -15,6 +15,22 @@ internal readonly record struct SegmentCpu(long LeaderMicros, long FollowerMicro
 /// </summary>
 internal static class CpuAttribution
 {
+    /// <summary>About a commit of its own. Beyond that, a few writes would be blamed for the node's upkeep.</summary>
+    private const double MaxWritePathMicros = 300;
+
+    /// <summary>Adds the CPU of replicating and storing to the segments that were written. It is most of what a write costs.</summary>
+    /// <param name="micros">Includes the recorded time of applying them.</param>
+    public static IEnumerable<SegmentTally> WithWritePath(IReadOnlyList<SegmentTally> segments, double micros)
+    {
+        var applying = segments.Sum(s => s.FollowerCpuMicros + (s.CpuMicros * s.Writes / Served(s)));
+        var each = Math.Clamp((micros - applying) / Math.Max(1, segments.Sum(s => s.Writes + s.FollowedEntries)), 0, MaxWritePathMicros);
+        return segments.Select(s => s with
+        {
+            CpuMicros = s.CpuMicros + (each * s.Writes),
+            FollowerCpuMicros = s.FollowerCpuMicros + (each * s.FollowedEntries),
+        });
+    }
+
     /// <summary>CPU per segment, in the order of <paramref name="segments"/>.</summary>
     /// <param name="segments">What was counted.</param>
     /// <param name="processMicros">CPU of the process in the bucket, user and kernel.</param>

@@ -13,6 +13,9 @@ internal sealed record BucketInput(
     ImmutableArray<QuerySample> Samples)
 {
     public IReadOnlyList<KeylessTally> Keyless { get; init; } = [];
+
+    /// <summary>All CPU of the Raft loop and the store writer.</summary>
+    public double WritePathMicros { get; init; }
 }
 
 /// <summary>
@@ -41,7 +44,9 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
         // Work without a key competes for the process's CPU as one more segment would.
         var others = input.Keyless.Select(work => new SegmentTally(default, work.Count, 0, 0, 0, work.Micros, 0, 0, 0, 0));
         var idleMicros = Math.Min(processMicros, idleMillicores * input.LengthMs);
-        var all = CpuAttribution.Distribute([.. input.Tally.Segments, .. others], processMicros, idleMicros, options.Attribution);
+        var upkeep = input.Keyless.Where(work => work.Name is NodeWork.Checkpoints or NodeWork.Migrations or NodeWork.Expiry);
+        var served = CpuAttribution.WithWritePath(input.Tally.Segments, input.WritePathMicros - idleMicros - upkeep.Sum(work => work.Micros));
+        var all = CpuAttribution.Distribute([.. served, .. others], processMicros, idleMicros, options.Attribution);
         var cpu = all[..input.Tally.Segments.Count];
         var keyless = input.Keyless.Zip(all[cpu.Length..], (work, own) => (work.Name, own.LeaderMicros));
         var seconds = input.LengthMs / 1000.0;

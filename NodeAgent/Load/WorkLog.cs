@@ -18,7 +18,11 @@ internal sealed class WorkLog(TimeProvider time)
     /// <summary>A command that takes this much CPU is slow.</summary>
     public static readonly long SlowTicks = Stopwatch.Frequency / 1000;
 
+    [ThreadStatic]
+    private static long countedTicks;
+
     private readonly Lock gate = new();
+    private long writePathTicks;
     private Dictionary<string, KeylessTally> keyless = [];
     private List<SlowTally> slow = [];
 
@@ -56,6 +60,16 @@ internal sealed class WorkLog(TimeProvider time)
             slow.Add(new SlowTally(command, kept, 1, micros, micros));
         }
     }
+
+    /// <summary>Counts the calling thread's CPU since its last call. For the threads that only writes keep busy.</summary>
+    public void CountWritePath()
+    {
+        var total = ProcessorTime.ThreadTicks();
+        Interlocked.Add(ref writePathTicks, total - countedTicks);
+        countedTicks = total;
+    }
+
+    public double TakeWritePathMicros() => MicrosOf(Interlocked.Exchange(ref writePathTicks, 0));
 
     /// <summary>Returns what was counted since the last call.</summary>
     public (List<KeylessTally> Keyless, List<SlowTally> Slow) Take()

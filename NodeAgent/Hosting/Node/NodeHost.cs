@@ -126,6 +126,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         writer.Start(Loop.Persisted);
         Loop.Ticked += snapshotSender.Tick;
         Loop.Ticked += snapshotReceiver.Tick;
+        Loop.Ticked += _ => services.Load.Work.CountWritePath();
         Loop.Ticked += new DiskGuard(Loop, services, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
         if (Probe.Attached is not null && !Failpoint.Has("table.corrupt"))
         {

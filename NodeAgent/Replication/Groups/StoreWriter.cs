@@ -116,6 +116,7 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Work
             }
 
             Count(time.GetElapsedTime(began));
+            work.CountWritePath();
         }
     }
 

@@ -59,6 +59,17 @@ public sealed class CpuAttributionTests
         Assert.Equal([new SegmentCpu(3000, 0), new SegmentCpu(3000, 0), new SegmentCpu(4000, 0)], cpu);
     }
 
+    [Theory]
+    [InlineData(0, 500, 300)]
+    [InlineData(4800, 1500, 3300)]
+    [InlineData(900_000, 3500, 9300)]
+    public void The_CPU_of_replicating_and_storing_goes_to_the_writes(double micros, double ofLeader, double ofFollower)
+    {
+        var all = CpuAttribution.WithWritePath([Tally(1, 900, 2000), Tally(2, 0, 500) with { Writes = 10 }, Tally(3, 0, 0, 30, 300)], micros);
+
+        Assert.Equal([2000, ofLeader, ofFollower], all.Select(segment => segment.CpuMicros + segment.FollowerCpuMicros));
+    }
+
     [Fact]
     public void What_the_node_uses_by_itself_is_learned_from_buckets_that_served_nobody()
     {
