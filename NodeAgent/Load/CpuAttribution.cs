@@ -50,13 +50,14 @@ internal static class CpuAttribution
         var isTooMuch = recorded + overhead > serving;
         var longest = isTooMuch ? Longest(segments, serving - overhead) : double.MaxValue;
         var up = overhead <= 0 ? 1 : isTooMuch ? Math.Min(1, serving / overhead) : Math.Min((serving - recorded) / overhead, options.MaxOverhead);
+        var perTrip = segments.Sum(s => LeaderOverhead(s, options)) / Math.Max(1e-9, segments.Sum(s => RoundTrips(s, options)));
         var result = new SegmentCpu[segments.Count];
         var carry = 0.0;
         for (var i = 0; i < result.Length; i++)
         {
             var s = segments[i];
             result[i] = new SegmentCpu(
-                Round(Math.Min(s.CpuMicros, longest * Served(s)) + (up * LeaderOverhead(s, options)), ref carry),
+                Round(Math.Min(s.CpuMicros, longest * Served(s)) + (up * perTrip * RoundTrips(s, options)), ref carry),
                 Round(Math.Min(s.FollowerCpuMicros, longest * Followed(s)) + (up * FollowerOverhead(s, options)), ref carry));
         }
 
@@ -98,6 +99,10 @@ internal static class CpuAttribution
 
         return double.MaxValue;
     }
+
+    // The unseen CPU goes by round trips. Commands of a pipeline share one, which shows in their recorded time: it includes the send.
+    private static double RoundTrips(SegmentTally segment, CpuAttributionOptions options) =>
+        segment.CpuMicros > 0 ? Math.Min(segment.Commands, segment.CpuMicros / (2 * options.FixedMicrosPerCommand)) : segment.Commands;
 
     private static double Served(SegmentTally segment) => Math.Max(1, segment.Commands);
 

@@ -22,7 +22,7 @@ public sealed class CpuAttributionTests
         // A young node uses a core and a half; one command of its first second took 200 ms.
         var cpu = CpuAttribution.Distribute([Tally(1, 20, 200_100), Tally(2, 20, 100)], 1_500_000, 20_000, Options);
 
-        Assert.Equal([new SegmentCpu(200_900, 0), new SegmentCpu(900, 0)], cpu);
+        Assert.Equal([new SegmentCpu(201_380, 0), new SegmentCpu(420, 0)], cpu);
     }
 
     [Fact]
@@ -69,6 +69,11 @@ public sealed class CpuAttributionTests
 
         Assert.Equal([2000, ofLeader, ofFollower], all.Select(segment => segment.CpuMicros + segment.FollowerCpuMicros));
     }
+
+    [Fact]
+    public void A_pipeline_gets_the_unseen_CPU_of_its_round_trips_and_not_of_its_commands() => Assert.Equal(
+        [new SegmentCpu(12_000, 0), new SegmentCpu(12_000, 0)],
+        CpuAttribution.Distribute([Tally(1, 100, 2000), Tally(2, 1600, 2000)], 24_000, 0, Options));
 
     [Fact]
     public void What_the_node_uses_by_itself_is_learned_from_buckets_that_served_nobody()
