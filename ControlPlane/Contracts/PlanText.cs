@@ -136,6 +136,11 @@ internal static class PlanText
         var remedy = ServerOf(main, terms)?.IsMostlyKeyless == true ? ""
             : result.Shortage is { } size ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
             : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
+        if (result.NoPlan == NoPlan.Unpaid)
+        {
+            return ($"A plan for {FindingText.Subject(main, terms)} costs more than it would have saved so far{remedy}.", problem);
+        }
+
         return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {FindingText.Subject(main, terms)}{remedy}."
             : $"No plan lowers the peak of {FindingText.Subject(main, terms)} enough to be worth it{remedy}.", problem);
     }

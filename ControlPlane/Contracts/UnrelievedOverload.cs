@@ -12,7 +12,7 @@ internal sealed record UnrelievedOverload(string Subject, string Reason, bool Is
 {
     // A load that is barely above its limit is left alone on purpose.
     public static UnrelievedOverload? Of(PlanningResult result, ClusterTerms terms) =>
-        result is { Plan: null, NoPlan: NoPlan.NoMoveHelps or NoPlan.BenefitTooSmall, Findings: [var main, ..] }
+        result is { Plan: null, NoPlan: NoPlan.NoMoveHelps or NoPlan.BenefitTooSmall or NoPlan.Unpaid, Findings: [var main, ..] }
         && main.Before > (1 + PlanLimits.Far) * main.Limit
             ? new(
                 FindingText.Subject(main, terms), result.Reason,

@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.Clients;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -36,7 +37,7 @@ internal static class FleetRegistration
         // Registered before the fleet's driver, so it stops after it and its last flush has every report.
         services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
             .AddSingleton<IntakeWriter>().AddHostedService(provider => provider.GetRequiredService<IntakeWriter>());
-        services.AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>();
+        services.AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>().AddSingleton<EpisodeStore>();
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {

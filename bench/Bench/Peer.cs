@@ -14,7 +14,7 @@ internal sealed class Peer : IDisposable
 
     private readonly Process process;
     private readonly Queue<string> lastLines = new();
-    private bool disposed;
+    private bool disposed, isStopping;
 
     private Peer(Process process) => this.process = process;
 
@@ -178,9 +178,17 @@ internal sealed class Peer : IDisposable
         }
     }
 
+    /// <summary>Stops it gracefully.</summary>
+    public Task StopAsync()
+    {
+        isStopping = true;
+        Native.Signal(Id, Native.SigTerm);
+        return WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+    }
+
     private void TellEnd(string program)
     {
-        if (!disposed)
+        if (!disposed && !isStopping)
         {
             lock (lastLines)
             {

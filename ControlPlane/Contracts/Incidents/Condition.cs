@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts.Incidents;
@@ -18,8 +19,8 @@ internal sealed record Condition(ConditionRule Rule, string Subject, string Titl
     /// <summary>The main cause. Only this text may name keys.</summary>
     public string Cause { get; init; } = "";
 
-    /// <summary>A plan or a resize takes care of it.</summary>
-    public bool IsMending { get; init; }
+    /// <summary>What is being done about it, or why nothing is; may be empty.</summary>
+    public string Progress { get; init; } = "";
 
     /// <summary>Where to act on it; null for the page of its server.</summary>
     public PageLink? Page { get; init; }
@@ -37,7 +38,7 @@ internal sealed record Condition(ConditionRule Rule, string Subject, string Titl
     {
         var page = Page ?? (Subject.Length > 0 ? new PageLink(Urls.Node(Subject), "View node") : new PageLink(Urls.Fleet, "View nodes"));
         var kind = Impact == Impact.Outage ? "outage" : Rule.ItemKind;
-        return new NeedsYou(kind, Title, $"{Evidence} {Cause}".Trim(), page.Url, page.Label, DueAt)
+        return new NeedsYou(kind, Title, IncidentText.Join(Evidence, Cause, Progress), page.Url, page.Label, DueAt)
         {
             Server = Subject.Length > 0 ? Subject : null,
         };

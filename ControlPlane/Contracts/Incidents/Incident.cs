@@ -94,5 +94,8 @@ internal sealed record IncidentCondition(
     /// <summary>An announcement has covered it.</summary>
     public bool Announced { get; init; }
 
+    /// <inheritdoc cref="Condition.Progress"/>
+    public string Progress { get; init; } = "";
+
     public string Remedy => ConditionTable.Of(Kind).Remedy;
 }

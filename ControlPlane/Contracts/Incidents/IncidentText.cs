@@ -15,7 +15,7 @@ internal static class IncidentText
     public static string Detail(Incident incident)
     {
         var lead = incident.Lead;
-        return Join(lead.Evidence, lead.Cause, Others(incident), Recurrence(incident));
+        return Join(lead.Evidence, lead.Cause, lead.EndedAt is null ? lead.Progress : "", Others(incident), Recurrence(incident));
     }
 
     /// <summary>Names the other subjects, the newest first, since a message about a worsening is about them.</summary>

@@ -1,4 +1,5 @@
 using MathNet.Numerics.Statistics;
+using ShardConsole.ControlPlane.Core.Episodes;
 
 namespace ShardConsole.ControlPlane.Core.Capacity;
 
@@ -29,6 +30,9 @@ internal sealed class WeeklyForecast
 
     private const double MinError = 0.03, MaxGrowth = 0.05;
 
+    /// <summary>The level has shifted if the latest days each exceed the same day of the week before by this factor.</summary>
+    private const double Shift = 1.25;
+
     private readonly PastDay[] days;
     private readonly double error = UnknownError;
     private readonly double growthError = UnknownGrowthError;
@@ -38,6 +42,7 @@ internal sealed class WeeklyForecast
     public WeeklyForecast(IEnumerable<PastDay> history, PastDay? today = null)
     {
         days = [.. history.Where(day => day.IsComplete).Concat(PartialDay(history, today)).Where(day => day.Peak > 0).OrderBy(d => d.Day)];
+        days = AtPresentLevel(days, today);
         var pairs = Pairs(days).Where(pair => pair.Apart % Week == 0)
             .Select(pair => (pair.Apart, Change: Math.Log(pair.Later.Peak / pair.Earlier.Peak))).ToList();
         if (pairs.Count >= Week)
@@ -77,6 +82,21 @@ internal sealed class WeeklyForecast
         var (expected, ahead) = (lift * Usual(past => past.Peak), day.DayNumber - same.Average(past => past.Day.DayNumber));
         var spread = Math.Exp(Quantile90 * Math.Sqrt((error * error * (1 + (1.0 / same.Length))) + Math.Pow(growthError * ahead, 2)));
         return new DayPeak(expected / spread, expected, expected * spread);
+    }
+
+    // The median of a weekday would take weeks to follow a lasting rise. One high day is none, and a week of them is a trend.
+    private static PastDay[] AtPresentLevel(PastDay[] days, PastDay? today)
+    {
+        double Ratio(PastDay day) => day.Peak / Array.Find(days, earlier => earlier.Day == day.Day.AddDays(-Week))?.Peak ?? 0;
+        var known = today is not null && (today.IsComplete || Ratio(today) > Shift) ? days.Union([today]) : days;
+        var risen = known.Reverse().TakeWhile(day => Ratio(day) > Shift).ToList();
+        if (risen.Count is < 2 or > Week || risen[^1].Day <= days[0].Day.AddDays(Week))
+        {
+            return days;
+        }
+
+        var factor = risen.Select(Ratio).Median();
+        return Array.ConvertAll(days, day => risen.Contains(day) ? day : day with { Hours = [.. day.Hours.Select(load => factor * load)] });
     }
 
     // A history of N times 24 hours has N - 1 whole days and two parts. The part that has the usual hour of the peak counts as a day.

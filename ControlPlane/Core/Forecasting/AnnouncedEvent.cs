@@ -10,6 +10,10 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 /// <param name="Segments">The segments it concerns; null: all.</param>
 internal sealed record AnnouncedEvent(string Name, DateTimeOffset From, DateTimeOffset To, double Factor, IReadOnlyList<SegmentId>? Segments)
 {
+    /// <summary>The factor to plan for. A server has to carry a short event at its full height.</summary>
+    public double PeakOf(DateTimeOffset start, TimeSpan span) =>
+        To - From < 2 * span && FactorOf(start, span) > 1 ? Factor : FactorOf(start, span);
+
     /// <summary>The factor for a step that the event may cover only in part.</summary>
     public double FactorOf(DateTimeOffset start, TimeSpan span)
     {

@@ -68,7 +68,7 @@ internal static class ForecastEngine
             Segments: announced.Segments?.Select(segment => (int)segment.Value).ToHashSet(),
             Steps: starts.Zip(spans, announced.FactorOf).ToArray(),
             Buckets: Enumerable.Range(0, ForecastSteps.BucketsPerDay)
-                .Select(bucket => (float)announced.FactorOf(starts[0] + (bucket * ForecastInput.Bucket), ForecastInput.Bucket)).ToArray())).ToList();
+                .Select(bucket => (float)announced.PeakOf(starts[0] + (bucket * ForecastInput.Bucket), ForecastInput.Bucket)).ToArray())).ToList();
         return (segment, forecast) =>
         {
             foreach (var (_, steps, buckets) in effects.Where(effect => effect.Segments?.Contains(segment) != false))

@@ -79,7 +79,7 @@ internal static class Planner
         {
             search.Current = before;
             OverloadGoal.Pursue(search, steps);
-            if (input.AnswersMeasuredLoad)
+            if (input is { AnswersMeasuredLoad: true, ExpectedSeconds: null })
             {
                 FewMovesGoal.Pursue(search, steps);
             }

@@ -62,6 +62,9 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// </summary>
     public bool IsUrgent { get; init; }
 
+    /// <summary>The time within which each move for a measured overload has to pay; null to judge moves by the whole outlook.</summary>
+    public double? ExpectedSeconds { get; init; }
+
     /// <summary>Moves that run or wait in approved plans.</summary>
     public IReadOnlyList<MoveUnderWay> UnderWay { get; init; } = [];
 

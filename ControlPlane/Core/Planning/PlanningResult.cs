@@ -29,6 +29,9 @@ internal enum NoPlan
 
     /// <summary>The best moves lower no peak by five points, or ease less overload than the minimum benefit.</summary>
     BenefitTooSmall,
+
+    /// <summary>The best plan would not yet have saved its price.</summary>
+    Unpaid,
 }
 
 /// <summary>Why one move or transfer is made.</summary>

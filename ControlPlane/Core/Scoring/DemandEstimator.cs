@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -49,6 +50,7 @@ internal sealed class DemandEstimator
         ForgetEndedLoad(outlook.Field, measured);
         var peaks = PeakCorrection.Apply(outlook.Field, input with { Measured = measured }, owned, noiseMillicores);
         RemoveAssumedDemand(outlook.Field, segment => !measured.IsSaturated(segment));
+        DropOverduePeaks(outlook.Field, measured, peaks.Peaking);
         var raised = RaiseToMeasured(outlook.Field, peaks.Measured, peaks.Peaking);
         return AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered });
     }
@@ -72,7 +74,7 @@ internal sealed class DemandEstimator
         ForgetEndedLoad(outlook.Field, measured);
         var peaks = PeakCorrection.Apply(outlook.Field, input, owned, noiseMillicores);
         RemoveAssumedDemand(outlook.Field, _ => true);
-        CountMisplacedPeakOnce(outlook.Field, measured, peaks.Peaking);
+        DropOverduePeaks(outlook.Field, measured, peaks.Peaking);
         var raised = measured.Window is { IsComplete: false } ? [] : RaiseToMeasured(outlook.Field, measured, peaks.Peaking);
         return (AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered }), measured);
     }
@@ -214,17 +216,17 @@ internal sealed class DemandEstimator
         }
     }
 
-    // A peak that was announced for the wrong tenants needs servers for one peak, not for two.
-    private void CountMisplacedPeakOnce(LoadField field, MeasuredLoad sustained, IReadOnlySet<int> peaking)
+    // A peak that has not come may be late. But it keeps no room from a rise that is measured, which may be the same peak elsewhere.
+    private void DropOverduePeaks(LoadField field, MeasuredLoad measured, IReadOnlySet<int> peaking)
     {
-        double Usual(int segment) => sustained.LastHour(segment).Median;
+        double Usual(int segment) => measured.LastHour(segment).Median;
         var absent = peaking.Where(segment => input.Measured.Present(segment) <= PeakCorrection.Sharp * Usual(segment)).ToList();
         var missing = absent.Sum(segment => Math.Max(0, field.Means(LoadRole.Lead, segment)[0] - Usual(segment)));
-        var risen = Enumerable.Range(0, field.SegmentCount).Where(segment => sustained.Present(segment) > 2 * Usual(segment))
-            .Sum(segment => sustained.Present(segment) - Usual(segment));
-        if (risen > noiseMillicores && missing > noiseMillicores)
+        var risen = Enumerable.Range(0, field.SegmentCount).Where(segment => measured.Present(segment) > 2 * Usual(segment))
+            .Sum(segment => measured.Present(segment) - Usual(segment));
+        if (risen > noiseMillicores + (PlanLimits.Far * missing) && missing > noiseMillicores)
         {
-            absent.ForEach(segment => FieldEdits.RemoveExcess(field, segment, Usual(segment), Math.Min(1, risen / missing)));
+            absent.ForEach(segment => FieldEdits.RemoveExcess(field, segment, Usual(segment)));
         }
     }
 
@@ -232,10 +234,13 @@ internal sealed class DemandEstimator
     {
         var (raised, until) = (new List<ShardId>(), input.Now + lasts);
         var read = input.Members.Where(member => member is { IsPrimary: false, ReadShare: > 0 }).Select(m => m.Member.Id).ToHashSet();
+        var steps = field.StepsBefore(until);
+        bool RisesSoon(int segment) => field.Means(LoadRole.Lead, segment)[..steps]
+            .ContainsAnyExceptInRange(0, (float)(PeakCorrection.Sharp * field.Means(LoadRole.Lead, segment)[0]));
         foreach (var shard in input.Map.Shards)
         {
-            // A predicted peak that has not come must not hide a real one on the shard's other segments.
-            int[][] parts = [.. owned.Of(shard.Id).GroupBy(peaking.Contains).Select(part => part.ToArray())];
+            // Load on different keys adds up, so segments with a predicted peak are raised apart from the others.
+            int[][] parts = [.. owned.Of(shard.Id).GroupBy(s => (peaking.Contains(s), RisesSoon(s))).Select(part => part.ToArray())];
             var isLeaderRaised = FieldEdits.MaybeRaise(field, parts, measured, until, noiseMillicores);
 
             // Clients' reads on a replica rise and fall without its primary's load.

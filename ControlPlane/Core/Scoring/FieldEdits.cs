@@ -3,8 +3,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>The arithmetic of the stages of <see cref="DemandEstimator"/>.</summary>
 internal static class FieldEdits
 {
-    /// <summary>Takes a share of a segment's present excess over a level out of its forecast, until that falls to the level.</summary>
-    public static void RemoveExcess(LoadField field, int segment, double level, double share)
+    /// <summary>Takes a segment's present excess over a level out of its forecast, until that falls to the level.</summary>
+    public static void RemoveExcess(LoadField field, int segment, double level)
     {
         var excess = field.Means(LoadRole.Lead, segment)[0] - level;
         for (var step = 0; step < field.StepCount; step++)
@@ -15,7 +15,7 @@ internal static class FieldEdits
                 return;
             }
 
-            Scale(field, segment, step, 1 - (share * Math.Min(excess, mean - level) / mean));
+            Scale(field, segment, step, 1 - (Math.Min(excess, mean - level) / mean));
         }
     }
 

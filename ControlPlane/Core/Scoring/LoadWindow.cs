@@ -13,7 +13,7 @@ internal sealed record LoadSample(TimeSpan Span, float[] Cpu, float[] FollowerCp
     public double Sum(LoadRole role, IEnumerable<int> segments)
     {
         var values = Of(role);
-        return segments.Sum(segment => values[segment] > 0 ? (double)values[segment] : 0);
+        return segments.Sum(segment => segment < values.Length && values[segment] > 0 ? (double)values[segment] : 0);
     }
 }
 

@@ -6,8 +6,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>A shard or node whose measured demand exceeds its CPU limit now.</summary>
 /// <param name="Subject">The shard's or the node's name.</param>
 /// <param name="IsUnforeseen">There is no forecast, or the measurement has raised it.</param>
-/// <param name="IsSlight">It is within <see cref="PlanLimits.Hot"/> of the limit. One that grows beyond that is a new overload.</param>
-internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSaturated, bool IsSlight = false)
+/// <param name="IsSlight">It is within <see cref="PlanLimits.Hot"/> of the limit.</param>
+internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSlight = false)
 {
     public static IReadOnlyList<MeasuredOverload> Of(
         ScoreInput input, ScoringOptions options, Outlook outlook, OwnedSegments owned,
@@ -23,7 +23,7 @@ internal readonly record struct MeasuredOverload(string Subject, bool IsUnforese
             let demand = owned.Of(shard.Id).Sum(segment => Demand(segment, LoadRole.Lead))
             let limit = options.ThresholdMillicores
             where demand > limit
-            select new MeasuredOverload(shard.Id.ToString(), IsUnforeseen(shard.Id), false, demand <= PlanLimits.Hot * limit);
+            select new MeasuredOverload(shard.Id.ToString(), IsUnforeseen(shard.Id), demand <= PlanLimits.Hot * limit);
         var nodes =
             from node in input.Members
             let carried = hosted[node.Member.Id]
@@ -31,7 +31,7 @@ internal readonly record struct MeasuredOverload(string Subject, bool IsUnforese
             let demand = node.BaseMillicores + carried.Sum(c => Demand(c.Segment, c.Role))
             where node.Alive && limit > 0 && demand > limit
             let isUnforeseen = carried.Any(c => IsUnforeseen(input.Map.Owners[c.Segment]))
-            select new MeasuredOverload(node.Member.Name, isUnforeseen, node.IsSaturated, demand <= PlanLimits.Hot * limit);
+            select new MeasuredOverload(node.Member.Name, isUnforeseen, demand <= PlanLimits.Hot * limit);
         return [.. shards, .. nodes];
     }
 }

@@ -30,9 +30,6 @@ internal sealed record ScoreBoard(
     /// <summary>The shards and nodes that exceed their CPU limit now, by what is measured.</summary>
     public IReadOnlyList<MeasuredOverload> MeasuredOverloads { get; init; } = [];
 
-    /// <summary>Nodes whose load has just jumped, or is predicted to in these seconds. They are not yet measured over a limit.</summary>
-    public IReadOnlyList<NodeId> Rising { get; init; } = [];
-
     public bool IsOverNow => MeasuredOverloads.Count > 0;
 
     /// <summary>The predicted use of memory, disk I/O and network, for the nodes that have a limit.</summary>

@@ -6,14 +6,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>Sums the <see cref="Outlook"/> into the load scores of segments, shards and nodes.</summary>
 internal static class Scorer
 {
-    /// <summary>The share of a node's capacity by which its latest load has to exceed its moving mean to be a jump.</summary>
-    private const double Jump = 0.1;
-
     /// <summary>The mean absolute error of a normal variable, in standard deviations.</summary>
     private const double MeanAbsoluteError = 0.8;
-
-    /// <summary>A peak that is predicted for a bucket's start shows in the reports within this time.</summary>
-    private static readonly TimeSpan Onset = TimeSpan.FromSeconds(15);
 
     public static ScoreBoard Run(ScoreInput input, ScoringOptions options)
     {
@@ -66,12 +60,6 @@ internal static class Scorer
         var owned = OwnedSegments.Of(input.Map);
         var hosted = Placement.Hosted(input.Map, Placement.Alive(input.Members));
         var overloads = MeasuredOverload.Of(input, options, outlook, owned, hosted);
-        var isOnset = input.Now - ForecastInput.Floor(input.Now) < Onset;
-        bool Exceeds(Member node, Func<int, double> load) => hosted[node.Id].Where(held => held.Role == LoadRole.Lead)
-            .Sum(held => load(held.Segment) - input.Measured.Of(LoadRole.Lead, held.Segment) ?? 0) > Jump * node.Capacity.CpuMillicores;
-        bool IsRising(Member node) => node.Capacity.CpuMillicores > 0 && overloads.All(overload => overload.Subject != node.Name)
-            && (Exceeds(node, input.Measured.Latest) || (isOnset && Exceeds(node, s => outlook.Field.Means(LoadRole.Lead, s)[0])));
-
         return new ScoreBoard(
             input.Now,
             input.Map,
@@ -87,7 +75,6 @@ internal static class Scorer
             Quantile = options.Quantile,
             Measured = input.Measured,
             MeasuredOverloads = overloads,
-            Rising = [.. input.Members.Select(member => member.Member).Where(IsRising).Select(node => node.Id)],
         };
     }
 

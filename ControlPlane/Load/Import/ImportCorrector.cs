@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 
@@ -7,7 +8,7 @@ namespace ShardConsole.ControlPlane.Load.Import;
 
 /// <summary>Compares recent imports with measured load, and stores each <see cref="ImportCorrection"/>. One caller at a time.</summary>
 internal sealed partial class ImportCorrector(
-    ImportStore store, FrameTable table, HistoryStore history, LoadIntake intake, ILogger<ImportCorrector> log)
+    ImportStore store, FrameTable table, HistoryStore history, LoadIntake intake, EpisodeStore episodes, ILogger<ImportCorrector> log)
 {
     private static readonly TimeSpan CheckedFor = TimeSpan.FromDays(7);
 
@@ -25,7 +26,9 @@ internal sealed partial class ImportCorrector(
             return;
         }
 
-        await measured.UpdateAsync(recent.Min(i => i.CreatedAt), now, intake.Live, cancellation);
+        // A surge says nothing about the level of a log, nor about the usual cost of a request.
+        var isSurging = episodes.Log.Open.Any(e => e is { IsOfNodeCpu: true, Risen.Count: > 0 } && now - e.BeganAt < EpisodeTracker.Memory);
+        await measured.UpdateAsync(recent.Min(i => i.CreatedAt), now, isSurging ? null : intake.Live, cancellation);
         var stored = table.ReadScales();
         var scales = all.ToDictionary(i => i.Source, i => stored.GetValueOrDefault(i.Source, SourceScale.None));
         var due = recent.FindAll(i => ImportCorrection.IsDue(scales[i.Source], now));

@@ -29,6 +29,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly SampleRecorder samples = new(options.LiveSeconds);
     private readonly OperationCost cost = new(segments);
     private readonly Dictionary<NodeId, NodeUse> uses = [];
+    private readonly Dictionary<NodeId, (double Millicores, long At, TimeSpan ValidFor)> latestUses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
     private readonly Dictionary<NodeId, Saturation> detectors = [];
     private readonly Dictionary<NodeId, SaturationMark> nodeMarks = [];
@@ -238,6 +239,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
+    /// <inheritdoc cref="MemberLoad.LatestMillicores"/>
+    public double LatestOf(NodeId node)
+    {
+        lock (gate)
+        {
+            return latestUses.TryGetValue(node, out var use) && realTime.GetElapsedTime(use.At) <= use.ValidFor ? use.Millicores : double.NaN;
+        }
+    }
+
     /// <summary>What a node's process uses beside its segments as a rule, mcore; 0 while unknown.</summary>
     public double BaseOf(NodeId node)
     {
@@ -348,6 +358,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private void AddUse(LoadReport report, double weight, double cpuWeight)
     {
         var use = report.Status.Use;
+
+        // Reports of a second are noisy, and are smoothed to about one poll.
+        var (latest, share) = (latestUses.GetValueOrDefault(report.Node).Millicores, Math.Min(1, 2.0 * report.BucketMs / Saturation.WindowMs));
+        latestUses[report.Node] = (
+            uses.ContainsKey(report.Node) ? double.Lerp(latest, use.CpuMillicores, share) : use.CpuMillicores, realTime.GetTimestamp(),
+            TimeSpan.FromMilliseconds(3 * Math.Max(report.BucketMs, Saturation.WindowMs)));
         uses[report.Node] = !uses.TryGetValue(report.Node, out var mean) ? use : new NodeUse(
             mean.CpuMillicores + (cpuWeight * (use.CpuMillicores - mean.CpuMillicores)),
             use.MemoryBytes,

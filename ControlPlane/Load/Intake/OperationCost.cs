@@ -21,6 +21,8 @@ internal sealed class OperationCost(int segments)
     /// <summary>Weight of the defaults, in operations squared: overruled by about a hundred operations a second.</summary>
     private const double Prior = 2e5;
 
+    private const double Measured = 50 * Prior;
+
     /// <summary>
     /// How much of what was seen is kept with each report: half is forgotten after about 140. A node that has just started runs code that is not optimised yet, at several
     /// times the cost: that must not price a history for ever.
@@ -51,7 +53,7 @@ internal sealed class OperationCost(int segments)
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
     /// <summary>Whether recent requests outweigh the defaults by far. On an idle cluster the costs drift back to the defaults.</summary>
-    public bool IsMeasured => reads + writes + Prior >= 50 * Prior;
+    public bool IsMeasured => reads + writes + Prior >= Measured;
 
     /// <summary>Adds the report of one of our nodes.</summary>
     public void Add(IReadOnlyList<SegmentLoad> loads)
@@ -125,7 +127,9 @@ internal sealed class OperationCost(int segments)
         var micros = requests > 0 ? Math.Min(cpuMicros / requests, recent.Cpu / recent.Requests) : 0;
         var boost = Math.Clamp(micros / CostlyMicros, 1, MaxWeight);
         boost *= boost > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
-        var weight = boost * boost * requests;
+
+        // Without the bound, seconds of a bulk load would set the price for ten minutes.
+        var weight = Math.Min(boost * boost * requests, 3 * Measured / requests);
         reads = (keep * reads) + (weight * done.Reads);
         writes = (keep * writes) + (weight * done.Writes);
         kib = (keep * kib) + (weight * done.Kib);

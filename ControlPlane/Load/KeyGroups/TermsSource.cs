@@ -8,7 +8,8 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 namespace ShardConsole.ControlPlane.Load.KeyGroups;
 
 /// <summary>Provides the terms of the cluster as it is now. Safe for concurrent use.</summary>
-internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvider time, ForecastStore? forecasts = null)
+internal sealed class TermsSource(
+    IFleet fleet, KeyGroupCache groups, TimeProvider time, ForecastStore forecasts, EpisodeStore episodes, ModelClock clock)
 {
     private readonly KeptAnswer<ClusterTerms> kept = new(time, TimeSpan.FromMinutes(1));
 
@@ -30,6 +31,10 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
     private ServerExplanation? Explain(string name) => fleet.State is var state
         && (state.Nodes.FirstOrDefault(n => n.Member.Name == name) ?? state.Nodes.FirstOrDefault(n => n.Aliases.Contains(name))) is { } node
             ? HeatCauses.Of(
-                node, state, groups.Hottest(), groups.UsualOf, groups.Unknown, forecasts?.LatestResult(LoadMetric.Cpu)?.Usual ?? [])
+                node, state, groups.Hottest(), groups.UsualOf, groups.Unknown, forecasts.LatestResult(LoadMetric.Cpu)?.Usual ?? [],
+                OverloadedSince(node))
             : null;
+
+    private DateTimeOffset? OverloadedSince(FleetNode node) => episodes.Log.Of(node.Member.Name) is { Risen.Count: > 0 } episode
+        ? time.GetUtcNow() - clock.ToReal(clock.GetUtcNow() - episode.BeganAt) : null;
 }

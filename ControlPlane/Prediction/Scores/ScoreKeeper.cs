@@ -59,9 +59,6 @@ internal sealed class ScoreKeeper(
     /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
     public ResourcePrices? Prices => prices;
 
-    /// <summary>Raised when a shard or node exceeds its limit unforeseen, and again when it saturates. Handlers must not block.</summary>
-    public event Action? Surprised;
-
     /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
     public event Action? Refreshed;
 
@@ -90,13 +87,7 @@ internal sealed class ScoreKeeper(
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         ObservePrices(map);
-        var known = newest?.MeasuredOverloads ?? [];
         newest = Score(map);
-        if (newest?.MeasuredOverloads.Except(known).Any(overload => overload.IsUnforeseen || overload.IsSaturated) == true)
-        {
-            Surprised?.Invoke();
-        }
-
         var plan = await NewestPlanAsync(cancellation);
         afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
         Refreshed?.Invoke();
@@ -194,6 +185,7 @@ internal sealed class ScoreKeeper(
         var members = (nodes ?? fleet.State.Nodes).Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
             BaseMillicores = BaseOf(n),
+            LatestMillicores = live.LatestOf(n.Id),
             PassingMillicores = Math.Max(0, (n.Account?.LastingKeyless ?? 0) - BaseOf(n)),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),

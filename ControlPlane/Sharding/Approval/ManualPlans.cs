@@ -9,7 +9,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Drives <see cref="ManualPlanner"/>: gathers its facts, and stores its plan as proposed.</summary>
-internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore plans, SettingsStore settings, TermsSource? terms)
+internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore plans, SettingsStore settings, TermsSource terms)
 {
     /// <param name="by">Null for a preview, which stores nothing.</param>
     public async Task<MoveResult> MakeAsync(MoveRequest request, Actor? by, CancellationToken cancellation)
@@ -51,7 +51,7 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
 
     private async Task<MoveResult> MakeAsync(MoveSelection selection, Actor? by, StoredPlan? origin, CancellationToken cancellation)
     {
-        if (await inputs.ManualFactsAsync(null, terms?.Current, cancellation) is not { } facts)
+        if (await inputs.ManualFactsAsync(null, terms.Current, cancellation) is not { } facts)
         {
             return new MoveResult(PlanMaker.NothingMeasured);
         }

@@ -26,7 +26,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// plan too.
 /// </summary>
 internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock,
-    IScalingStatus? scaling = null, IAccessPatterns? patterns = null, DrainPlans? drainPlans = null)
+    IScalingStatus scaling, IAccessPatterns patterns, DrainPlans drainPlans)
 {
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
@@ -133,7 +133,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             }
         }
 
-        drainPlans?.ByNode = drains;
+        drainPlans.ByNode = drains;
         foreach (var dead in fleet.Capabilities.HasPrimaries ? [] : replacements.Due(state))
         {
             if (!await IsReplacedAsync(state, dead, cancellation))
@@ -301,7 +301,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         {
             UnderWay = [.. ClusterMoves.UnderWay(state.Migrations, null)],
             Constraints = replacements.Constraints,
-            Links = patterns?.Links() ?? [],
+            Links = patterns.Links(),
         };
         return PlanningInputs.WithEngineChecks(input, fleet);
     }
@@ -330,7 +330,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
 
     private async Task MaybeProposeFillAsync(FleetState state, NodeId node, CancellationToken cancellation)
     {
-        if (scaling?.IsResizing != true && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
+        if (!scaling.IsResizing && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
             && IsMeasured(state) && HaveReplicas(state, shards) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null)
         {
             await MakeAsync(node, false, PlanJob.By, cancellation);
@@ -339,7 +339,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
 
     private async Task<DrainPlan?> MaybeProposeDrainAsync(FleetState state, NodeId node, CancellationToken cancellation)
     {
-        if (scaling?.IsResizing == true)
+        if (scaling.IsResizing)
         {
             return new DrainPlan.Resizing();
         }

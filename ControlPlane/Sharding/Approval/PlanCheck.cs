@@ -16,8 +16,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Whether a kept plan still holds, with the cluster as it is now.</summary>
 internal sealed class PlanCheck(
-    IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, IScalingStatus? scaling = null,
-    TermsSource? terms = null)
+    IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, IScalingStatus scaling,
+    TermsSource terms)
 {
     public static readonly Outcome NotMeasured = new(
         "unavailable", "The size of the data or the target's free memory has not been reported yet. Try again in a few seconds.");
@@ -35,7 +35,7 @@ internal sealed class PlanCheck(
         var state = fleet.State;
         if (plan.Plan.Resize is { } resize)
         {
-            return scaling?.IsAllowed != true ? ["scaling needs --allow-scaling"]
+            return !scaling.IsAllowed ? ["scaling needs --allow-scaling"]
                 : ResizeBounds.WhyStale(resize, CapacityBasis.SizeOf(state, fleet.Capabilities), settings.Now.Values) is { } why ? [why] : [];
         }
 
@@ -68,7 +68,7 @@ internal sealed class PlanCheck(
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
             .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
-        if (plan.IsManual && failures.Count == 0 && await inputs.ManualFactsAsync(plan.Id, terms?.Current, cancellation) is { } facts
+        if (plan.IsManual && failures.Count == 0 && await inputs.ManualFactsAsync(plan.Id, terms.Current, cancellation) is { } facts
             && new ManualRules(facts).WhyNot(plan.Plan) is { } refusal)
         {
             failures.Add(refusal.Detail.TrimEnd('.'));

@@ -14,18 +14,18 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>What a person, a program or a policy may do with plans. The store audits every change of a plan, the settings every change of a policy.</summary>
 internal sealed class PlanDesk(
     PlanStore plans, PlanMaker maker, PlanningInputs inputs, MembershipPlans membership, PlanCheck check, SettingsStore settings, IFleet fleet, ModelClock clock,
-    CurrentFindings? current = null, TermsSource? terms = null) : IPlanDesk, IPlanBench
+    CurrentFindings current, TermsSource terms) : IPlanDesk, IPlanBench
 {
     private readonly ManualPlans manual = new(fleet, inputs, plans, settings, terms);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<PlanSummary>> ListAsync(CancellationToken cancellation) =>
-        [.. (await plans.ListAsync(cancellation)).Select(p => PlanViews.Summary(current?.Of(p) ?? p, fleet.State, settings.Now, clock.GetUtcNow()))];
+        [.. (await plans.ListAsync(cancellation)).Select(p => PlanViews.Summary(current.Of(p), fleet.State, settings.Now, clock.GetUtcNow()))];
 
     /// <inheritdoc/>
     public async Task<PlanDetail?> FindAsync(string id, CancellationToken cancellation) =>
         await plans.FindAsync(id, cancellation) is not { } plan ? null
-            : PlanViews.Detail(current?.Of(plan) ?? plan, fleet.State, settings.Now, clock.GetUtcNow()) with
+            : PlanViews.Detail(current.Of(plan), fleet.State, settings.Now, clock.GetUtcNow()) with
             {
                 Primaries = TermsSource.PrimariesOf(fleet),
                 FewerCopies = PlanStates.IsEnded(plan.State) ? null : MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan),

@@ -16,12 +16,15 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 internal sealed partial class PlanJob(
     ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanningInputs inputs, PlanDesk desk, PlanCheck check,
     SteeringDesk steering, PromiseMonitor promises, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log,
-    ForecastJob? forecaster = null) : BackgroundService
+    EpisodeMonitor episodes, ForecastJob forecaster) : BackgroundService
 {
     /// <summary>Name under which the planner itself acts.</summary>
     public const string By = "planner";
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>It reserves its segments, so a forgotten one has to end. Model time.</summary>
+    private static readonly TimeSpan ManualProposalLasts = TimeSpan.FromDays(7);
 
     private readonly RebalanceWatch rebalancing = new(maker, inputs, plans, settings, clock);
     private readonly MovePins pins = new(plans, settings);
@@ -51,18 +54,16 @@ internal sealed partial class PlanJob(
     internal async Task PollAsync(CancellationToken stopping)
     {
         // While a demo seeds its keys and history, the load is that of its own start.
-        if (forecaster is { AwaitsHistory: true } || scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
+        if (forecaster.AwaitsHistory || scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
         {
             return;
         }
 
+        var overloads = await episodes.UpdateAsync(board, stopping);
         await pins.PollAsync(clock.GetUtcNow(), stopping);
-        await promises.UpdateAsync(board, stopping);
+        await promises.UpdateAsync(board, overloads, stopping);
         var before = seen;
-        seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints)
-        {
-            AwaitsEvidence = maker.AwaitsEvidence,
-        };
+        seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints, overloads);
         await (ControlTrigger.IsDue(before, seen, clock.GetUtcNow() - ranAt) ? TurnAsync(stopping) : steering.TurnAsync(stopping));
     }
 
@@ -77,6 +78,14 @@ internal sealed partial class PlanJob(
         if (scores.Newest is { } board)
         {
             await plans.ObserveAsync(board, clock.GetUtcNow(), stopping);
+        }
+
+        foreach (var plan in await plans.InAsync([PlanState.Proposed], stopping))
+        {
+            if (plan.IsManual && ranAt - plan.Log[^1].At > ManualProposalLasts)
+            {
+                await plans.ChangeAsync(plan, PlanState.Expired, ranAt.Value, By, "was not approved within a week", null, stopping);
+            }
         }
 
         if (!settings.Now.Values.PlanAfterForecast)

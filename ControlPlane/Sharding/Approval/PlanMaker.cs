@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -15,8 +16,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Drives <see cref="ControlStep"/>: gathers its facts, then words and stores its decision. One run at a time.</summary>
 internal sealed class PlanMaker(
-    IFleet fleet, PlanningInputs inputs, PlanStore plans, PromiseMonitor promises, SettingsStore settings, TermsSource? terms = null,
-    EstimateWorker? estimates = null)
+    IFleet fleet, PlanningInputs inputs, PlanStore plans, PromiseMonitor promises, SettingsStore settings, EpisodeStore episodes,
+    TermsSource terms, EstimateWorker estimates)
 {
     /// <summary>The answer before the cluster has reported.</summary>
     public static readonly Outcome NothingMeasured = new("unavailable", "The cluster has not reported any load yet. Try again in a few seconds.");
@@ -26,9 +27,6 @@ internal sealed class PlanMaker(
 
     /// <summary>Null before the first run for all segments.</summary>
     public OverloadVerdict? Overload => overload;
-
-    /// <summary>Of the planner's last run on its own behalf.</summary>
-    public bool AwaitsEvidence { get; private set; }
 
     /// <summary>Makes a plan for all segments, or for those named. Id of the outcome is the plan's (or of the entry that says why there is none).</summary>
     /// <param name="refreshes">Id of the plan that this one is a newer look at.</param>
@@ -64,7 +62,7 @@ internal sealed class PlanMaker(
                 var until = from.Findings.PlannedUntil > input.Now ? from.Findings.PlannedUntil : null;
                 var part = (from.IsLowPriority ? RebalancePlanner.Part(input, inForce.Planning, from.Plan, moves, transfers) : null)
                     ?? Planner.Evaluate(input.For(from.Findings.Basis ?? PlanBasis.Forecast), inForce.Planning, moves, transfers, until);
-                var result = PlanText.Write(part, input.Now, headline, terms?.Current);
+                var result = PlanText.Write(part, input.Now, headline, terms.Current);
                 if (result.Plan is not { } plan)
                 {
                     return new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
@@ -111,7 +109,8 @@ internal sealed class PlanMaker(
 
                 var open = await plans.InAsync(PlanStates.Open, cancellation);
                 var facts = new PlanFacts(
-                    occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, estimates?.IsGuessed == true)
+                    occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, episodes.Log,
+                    estimates.IsGuessed)
                 {
                     Cluster = fleet.State,
                     SpentBytes = await plans.SpentByPoliciesAsync(inForce.Values, input.Now, cancellation),
@@ -124,10 +123,9 @@ internal sealed class PlanMaker(
                     await plans.ChangeAsync(plan, state, input.Now, PlanJob.By, PlanText.Of(why), null, cancellation);
                 }
 
-                AwaitsEvidence = occasion == PlanOccasion.Due ? decision.AwaitsEvidence : AwaitsEvidence;
                 if (only is null && decision is not PlanDecision.Wait)
                 {
-                    overload = new(UnrelievedOverload.Of(decision.Result, terms?.Current ?? ClusterTerms.OwnNodes));
+                    overload = new(UnrelievedOverload.Of(decision.Result, terms.Current));
                 }
 
                 return (await StoreAsync(decision, facts, by, refreshes, cancellation), decision);
@@ -139,7 +137,7 @@ internal sealed class PlanMaker(
     {
         var input = decision.Planned ?? facts.Input;
         var countsOpenMoves = input.TransfersUnderWay.Count > 0 || input.UnderWay.Any(move => !move.HasArrived);
-        var result = PlanText.Write(Sizing.AddTo(decision.Result, input), input.Now, null, terms?.Current, countsOpenMoves);
+        var result = PlanText.Write(Sizing.AddTo(decision.Result, input), input.Now, null, terms.Current, countsOpenMoves);
         result = decision is PlanDecision.Propose ? PlanVerifier.WithoutBrokenPlan(input, result, facts.Settings.Planning) : result;
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }

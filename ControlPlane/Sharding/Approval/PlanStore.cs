@@ -19,8 +19,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// transaction: after a crash there is neither a change that nobody made nor an entry of something that did not happen. Times are model time.
 /// </summary>
 internal sealed class PlanStore(
-    IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet? fleet = null,
-    IAccessPatterns? patterns = null)
+    IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet fleet,
+    IAccessPatterns patterns)
 {
     /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
     private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
@@ -63,9 +63,8 @@ internal sealed class PlanStore(
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
             var comment = findings.Manual is { Reason.Length: > 0 } manual ? manual.Reason : null;
-            var stored = fleet?.State is { } state
-                ? findings.In(state, plan) with { Separated = SeparatedPairs.Of(plan, state, patterns?.Links() ?? []) }
-                : findings;
+            var state = fleet.State;
+            var stored = findings.In(state, plan) with { Separated = SeparatedPairs.Of(plan, state, patterns.Links()) };
             var row = NewRow(plan.Hash, PlanState.Proposed, plan, stored, by.Name, comment ?? plan.Reason);
             row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
             db.Plans.Add(row);
@@ -93,7 +92,7 @@ internal sealed class PlanStore(
     public async Task AddApprovedAsync(Plan plan, PlanFindings findings, string by, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, fleet is null ? findings : findings.In(fleet.State, plan), by, plan.Reason));
+        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings.In(fleet.State, plan), by, plan.Reason));
         await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", plan.Hash, plan.Reason, plan.Hash)], cancellation);
         Tell();
     }

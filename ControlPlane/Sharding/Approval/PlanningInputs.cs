@@ -6,6 +6,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
@@ -19,7 +20,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Gathers the planner's input from the cluster, the scores, the settings and the stored plans.</summary>
 internal sealed class PlanningInputs(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
-    ApprovalOptions options, ModelClock clock, IScalingStatus? scaling = null)
+    ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes)
 {
     /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
     public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)
@@ -68,7 +69,7 @@ internal sealed class PlanningInputs(
             Excluded = state.Draining.ToHashSet(),
             Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(cancellation)],
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
-            Until = scaling?.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
+            Until = scaling.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
             Only = only?.ToHashSet(),
             Links = patterns.Links(),
             HotKeys = [.. HotKeys(live, board, state).Where(key => key.Share > HotKeySketch.HotShare).DistinctBy(key => key.Segment)],
@@ -84,7 +85,7 @@ internal sealed class PlanningInputs(
 
     /// <summary>Null until the cluster was measured.</summary>
     /// <param name="but">The manual plan that is checked again; null for a new one.</param>
-    public async Task<ManualFacts?> ManualFactsAsync(string? but, ClusterTerms? terms, CancellationToken cancellation)
+    public async Task<ManualFacts?> ManualFactsAsync(string? but, ClusterTerms terms, CancellationToken cancellation)
     {
         if (await InputAsync(settings.Now.Scoring, null, cancellation) is not { } input)
         {
@@ -100,7 +101,7 @@ internal sealed class PlanningInputs(
             where row.Outcome is null && row.Number <= plan.Plan.Moves.Length
             select (plan.Plan.Moves[row.Number - 1].Segment, plan.Id);
         input = input with { Constraints = ConstraintsOf(null), UnderWay = await UnderWayAsync(but, cancellation) };
-        return new ManualFacts(state, input, terms ?? ClusterTerms.OwnNodes)
+        return new ManualFacts(state, input, terms)
         {
             Planned = planned.ToLookup(move => move.Segment, move => move.Id),
             EngineRefusal = (source, target) => engine?.WhyRefused(source, target, acceptsFewerCopies: false),
@@ -121,12 +122,22 @@ internal sealed class PlanningInputs(
             && targets.All(node => state.Find(node) is not { IsServing: true } || live.UseOf(node) is not null);
     }
 
-    /// <summary>A pin for each open manual plan, which keeps the planner from moving its segments first.</summary>
-    public async Task<IReadOnlyList<PlanConstraint>> ReservationsAsync(CancellationToken cancellation) =>
-    [
-        .. (await plans.InAsync(PlanStates.Open, cancellation)).Where(plan => plan.IsManual).Select(plan => new PlanConstraint(
-            $"manual plan {plan.Id[..4]}", ConstraintKind.Pin, plan.Plan.Moves.Select(m => m.Segment).ToHashSet(), new HashSet<NodeId>())),
-    ];
+    /// <summary>
+    /// A pin for each open manual plan, which keeps the planner from moving its segments first. One that is only proposed gives way
+    /// on a full node.
+    /// </summary>
+    public async Task<IReadOnlyList<PlanConstraint>> ReservationsAsync(CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        bool IsFull(ShardId shard) => episodes.Log.Of(state.Find(state.LeaderOf(shard))?.Member.Name) is { Load: >= PlanLimits.Full };
+        return
+        [
+            .. from plan in await plans.InAsync(PlanStates.Open, cancellation)
+               where plan.IsManual && !(plan.State == PlanState.Proposed && plan.Plan.Moves.Any(move => IsFull(move.From)))
+               let segments = plan.Plan.Moves.Select(move => move.Segment).ToHashSet()
+               select new PlanConstraint($"manual plan {plan.Id[..4]}", ConstraintKind.Pin, segments, new HashSet<NodeId>()),
+        ];
+    }
 
     /// <summary>The moves that run, and those that approved plans will start, except low-priority and distant manual ones.</summary>
     /// <param name="but">The plan whose moves are left out.</param>

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -22,7 +23,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     /// <summary>As of the last update.</summary>
     public IReadOnlyList<Restraint> Restraints { get; private set; } = [];
 
-    public async Task UpdateAsync(ScoreBoard board, CancellationToken cancellation)
+    public async Task UpdateAsync(ScoreBoard board, EpisodeLog episodes, CancellationToken cancellation)
     {
         await gate.WaitAsync(cancellation);
         try
@@ -36,7 +37,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
                 var sample = new PromiseSample(
                     clock.GetUtcNow(), board,
                     new MeasuredLoad(live.Now(LoadMetric.Cpu), live.Now(LoadMetric.FollowerCpu)) { LatestCpu = live.LatestCpu() },
-                    [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.BytesOut))], settling);
+                    [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.BytesOut))], settling, episodes);
                 foreach (var plan in open)
                 {
                     var state = plan.Next(started, sample);
@@ -88,7 +89,8 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     private static string Cause(PromiseState state) =>
         state.Promise.ClearedBy is null ? "the cause has changed" : "approved a later plan for the node";
 
-    private async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
+    /// <summary>Only for the caller of <see cref="UpdateAsync"/>.</summary>
+    public async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
     {
         if (plans.Version is var version && version != known.Version)
         {

@@ -13,9 +13,9 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
     /// <summary>A plan's load has come when its segments carry this share of it. A saturated node's demand is overestimated more.</summary>
     private const double PredictedLoadShare = 0.5, MeasuredLoadShare = 0.4;
 
-    private DateTimeOffset StartedAt => Stored.Log.First(entry => entry.State is PlanState.Running or PlanState.Done).At;
+    public DateTimeOffset StartedAt => Stored.Log.First(entry => entry.State is PlanState.Running or PlanState.Done).At;
 
-    private DateTimeOffset? EndedAt => Stored.Log.FirstOrDefault(entry => entry.State.IsEnded())?.At;
+    public DateTimeOffset? EndedAt => Stored.Log.FirstOrDefault(entry => entry.State.IsEnded())?.At;
 
     /// <summary>Null unless the plan has started and promises a CPU load. Leader balancing promises only the next minutes.</summary>
     public static StartedPlan? Of(StoredPlan stored, ShardMap map)
@@ -64,9 +64,7 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
         return
             from node in sample.Board.Members
             let id = node.Member.Id
-            let changedAt = Actions.Where(action => action.Source == id || action.Nodes.Contains(id))
-                .Max(action => action.EndedAt ?? (action.Source == id ? sample.Now : action.StartedAt))
-            where Restraint.IsSettling(node, changedAt, EndedAt ?? StartedAt, disputed.Exists(other => other.Node == id), sample)
+            where Actions.Any(action => action.Source == id && action.EndedAt is null) || disputed.Exists(other => other.Node == id)
             select new Restraint(id, node.Member.Name, Stored.Id, IsMiss: false);
     }
 

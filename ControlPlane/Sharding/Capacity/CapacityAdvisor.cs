@@ -19,7 +19,7 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
     ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
-    EvidenceReader evidence, DailyTotals totals, TermsSource terms, EstimateWorker? estimates = null)
+    EvidenceReader evidence, DailyTotals totals, TermsSource terms, EstimateWorker estimates, EpisodeStore episodes)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -50,7 +50,7 @@ internal sealed class CapacityAdvisor(
             return cached is null ? null : cached.Report with
             {
                 NoResize = scaling.NoResize,
-                HistoryEstimated = estimates?.Notice,
+                HistoryEstimated = estimates.Notice,
                 UntilRebalanced = whatIf is null && cached.Report.Needed.All(hour => hour.Primaries <= hour.Present) ? HotSpot() : null,
             };
         }
@@ -74,7 +74,7 @@ internal sealed class CapacityAdvisor(
         while (await timer.WaitForNextTickAsync(stopping))
         {
             // The weeks ahead change only with a forecast or a setting, and a large cluster's report takes a second.
-            if ((await evidence.ReadAsync(stopping)).IsInDoubt != cached?.Inputs.IsInDoubt || scores.Newest is { IsOverNow: true }
+            if ((await evidence.ReadAsync(stopping)).IsInDoubt != cached?.Inputs.IsInDoubt || episodes.Log.Open.Any(e => e.Resource is null)
                 || (latest?.Needed is [var hour, ..] && hour.Primaries > hour.Present)
                 || latest is not { HasForecast: true } report || report.At < forecasts.Latest(LoadMetric.Cpu)?.MadeAt.AddMinutes(1)
                 || cached?.Inputs.Settings != settings.Now || report.Present != CapacityBasis.SizeOf(fleet.State, fleet.Capabilities))

@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents;
 /// <summary>Collects the inputs of <see cref="AdvisoryConditions"/>.</summary>
 internal sealed class AdvisoryReader(
     ClientHistory clients, IForecastReader forecasts, IForecastTrigger schedule, ModelClock clock, TimeProvider realTime,
-    IJobStatus? jobs = null)
+    IJobStatus jobs)
 {
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
 
@@ -23,7 +23,7 @@ internal sealed class AdvisoryReader(
             .. state.Nodes.SelectMany(node => AdvisoryConditions.OfClients(node.Member.Name, FiguresOf(node))),
             .. AdvisoryConditions.OfForecast(age, schedule.Interval, forecasts.LatestResult(LoadMetric.Cpu)?.Skill?.HourAhead),
             .. AdvisoryConditions.OfMigrations(state.Migrations, state.Halted),
-            .. (jobs?.Failing ?? []).Select(AdvisoryConditions.OfFailedJob),
+            .. jobs.Failing.Select(AdvisoryConditions.OfFailedJob),
         ];
     }
 

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -21,8 +22,8 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents;
 internal sealed partial class ConditionReader(
     IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
     SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime,
-    AdvisoryReader advisories, ILogger<ConditionReader> log, ICapacityQueries? capacity = null, IPromises? promises = null,
-    IScalingStatus? scaling = null, ConfigurationStatus? configuration = null)
+    EpisodeStore episodes, AdvisoryReader advisories, ILogger<ConditionReader> log, ICapacityQueries capacity, IPromises promises,
+    IScalingStatus scaling, ConfigurationStatus configuration)
 {
     /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
     private const int RecentSteps = 200;
@@ -38,7 +39,6 @@ internal sealed partial class ConditionReader(
     private readonly CacheDisplacement displacement = new();
     private IReadOnlyList<StoredPlan> known = [];
     private int knownVersion = -1;
-    private Relief relief = Relief.None;
     private List<Condition> periodic = [];
 
     public async Task<List<Condition>> ReadAsync(CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed partial class ConditionReader(
         if (gate.Opens(plans.Version))
         {
             await ReadPlansAsync(cancellation);
-            periodic = [.. OfLoad(intake.AsCounted(state)), .. advisories.Read(state)];
+            periodic = [.. OfLoad(state), .. advisories.Read(state)];
         }
 
         var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;
@@ -56,10 +56,10 @@ internal sealed partial class ConditionReader(
             .. health.Conditions.Select(WithContext),
             .. state.Alerts.Where(alert => alert.Rule?.Harm == ClientHarm.None).Select(alert => alert.As(alert.Rule!, doctor)),
             .. health.Alerts.Select(alert => alert.As(ConditionTable.RunningLate, null)),
-            .. (scaling?.Alerts ?? []).Select(alert => alert.As(ConditionTable.Scaling, PlanConditions.CapacityPage)),
-            .. (configuration?.Alerts ?? []).Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
+            .. scaling.Alerts.Select(alert => alert.As(ConditionTable.Scaling, PlanConditions.CapacityPage)),
+            .. configuration.Alerts.Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
             .. IntegrityConditions.Of(state),
-            .. PlanConditions.OfPromises(promises?.Missed),
+            .. PlanConditions.OfPromises(promises.Missed),
             .. periodic,
         ];
     }
@@ -88,32 +88,24 @@ internal sealed partial class ConditionReader(
         return condition.Group != CauseGroup.Availability && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
     }
 
-    private Condition WithContext(Condition condition)
-    {
-        if (condition.Rule == ConditionTable.Throttled)
-        {
-            return condition with { IsMending = relief.IsUnderWay(condition.Subject, FindingResource.Cpu) };
-        }
-
-        return condition.Rule == ConditionTable.MemoryFull
-            ? condition with { Cause = MainCause.OfMemory(terms.Current, condition.Subject) } : condition;
-    }
+    private Condition WithContext(Condition condition) => condition.Rule == ConditionTable.MemoryFull
+        ? condition with { Cause = MainCause.OfMemory(terms.Current, condition.Subject) } : condition;
 
     private List<Condition> OfLoad(FleetState state)
     {
         var settled = clock.Ago(Settling);
         var current = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled)).ToList();
         var acting = current.Where(plan => plan.State != PlanState.Failed);
-        relief = new Relief([.. acting], state, scores.Options.ComfortZone) { IsGrowthPlanned = scaling?.GrowthAt is not null };
-        var report = capacity?.Latest;
+        var relief = new Relief([.. acting], state, scores.Options.ComfortZone) { IsGrowthPlanned = scaling.GrowthAt is not null };
+        var report = capacity.Latest;
         var ofSize = PlanConditions.OfGrowth(report).Append(PlanConditions.OfShortage(report)).OfType<Condition>();
         return
         [
-            .. scores.Newest is { } board ? new LoadConditions(state, board, relief, terms.Current, HotKeyOf).Find() : [],
+            .. scores.Newest is { } board ? new LoadConditions(state, board, episodes.Log, relief, terms.Current, HotKeyOf).Find() : [],
             .. displacement.Observe(state, terms.Current),
             .. PlanConditions.OfPlans(known.Where(plan => !IsLeftToPolicy(plan)), state),
             .. current.Where(plan => plan.State == PlanState.Failed).Select(_ => AdvisoryConditions.OfFailedPlan()),
-            .. ofSize.Select(condition => condition with { IsMending = relief.IsGrowthPlanned || relief.IsGrowing }),
+            .. relief.IsGrowthPlanned || relief.IsGrowing ? [] : ofSize,
         ];
     }
 

@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// <summary>Carries out <see cref="ResizeDecision"/>: it proposes, approves, withdraws and cancels resizes. One caller at a time.</summary>
 internal sealed class ResizeProposer(
     ResizeFactsReader reader, IResizeTrials trials, PlanStore plans, PlanDesk desk, ScalingJournal journal,
-    EstimateWorker? estimates = null)
+    EstimateWorker estimates)
 {
     /// <summary>A scheduled scale-out that starts within this time stands in for one that is due.</summary>
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(5);
@@ -82,7 +82,7 @@ internal sealed class ResizeProposer(
             return isScheduled;
         }
 
-        var proposal = ResizeProposal.Of(situation, decision, trial, estimates?.IsGuessed == true, trials.Caveat);
+        var proposal = ResizeProposal.Of(situation, decision, trial, estimates.IsGuessed, trials.Caveat);
         var spent = await plans.SpentByPoliciesAsync(settings, now, cancellation);
         proposal = proposal with { Findings = proposal.Findings with { SpentBytes = spent } };
         var current = waiting is not null && decision.IsServedBy(waiting.Plan.Resize!, waiting.StartAt, now) ? waiting : null;

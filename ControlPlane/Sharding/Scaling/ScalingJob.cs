@@ -10,7 +10,8 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// <summary>Runs the proposer and the driver of resizes side by side, since a provisioner can take minutes.</summary>
 internal sealed class ScalingJob(
     ResizeProposer proposer, ResizeDriver driver, ScalingJournal journal, IFleet fleet, ForecastStore forecasts, ScoreKeeper scores,
-    SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<ScalingJob> log, LeaseTerm? term = null) : BackgroundService
+    EpisodeStore episodes, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<ScalingJob> log,
+    LeaseTerm? term = null) : BackgroundService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
@@ -32,7 +33,7 @@ internal sealed class ScalingJob(
         void OnNews() => Volatile.Write(ref hasNews, 1);
 
         forecasts.Changed += OnNews;
-        scores.Surprised += OnNews;
+        episodes.Changed += OnNews;
         settings.Changed += OnNews;
         try
         {
@@ -51,7 +52,7 @@ internal sealed class ScalingJob(
         finally
         {
             forecasts.Changed -= OnNews;
-            scores.Surprised -= OnNews;
+            episodes.Changed -= OnNews;
             settings.Changed -= OnNews;
         }
     }

@@ -86,12 +86,14 @@ internal static class ControlBench
         double Mean(Func<Row, double> value) => Math.Exp(rows.Average(row => Math.Log(value(row))));
         double Score(string policy) => Mean(row => row.Ratio(policy, Best));
         int Worse(string policy) => rows.Count(row => row.Ratio(policy, Idle) > 1.1);
-        Console.WriteLine($"\n{rows.Count} seeds, {half}\n{"",-16}{"score",7}{"harm",9}{"typical",9}{"GB",7}{"moves",7}  worse than no moves");
+        Console.WriteLine($"\n{rows.Count} seeds, {half}");
+        Console.WriteLine($"{"",-16}{"score",7}{"harm",9}{"typical",9}{"GB",7}{"moves",7}  worse than no moves");
         foreach (var policy in rows[0].Scores.Keys)
         {
             var scores = rows.ConvertAll(row => row.Scores[policy]);
             Console.WriteLine(
-                $"{policy,-16}{Score(policy),7:0.000}{scores.Sum(s => s.Harm),9:0}{Mean(row => row.Scores[policy].Harm + Floor) - Floor,9:0.0}"
+                $"{policy,-16}{Score(policy),7:0.000}{scores.Sum(s => s.Harm),9:0}"
+                + $"{Mean(row => row.Scores[policy].Harm + Floor) - Floor,9:0.0}"
                 + $"{scores.Sum(s => s.Bytes) / 1e9,7:0.0}{scores.Sum(s => s.Moves),7}{Worse(policy),5}");
         }
 
@@ -101,7 +103,8 @@ internal static class ControlBench
             Console.WriteLine($"{row.Case.Seed,4}{string.Concat(row.Scores.Values.Select(score => $"{score.Total,7:0}"))}  {row.Case}");
         }
 
-        Console.WriteLine($"RESULT control seeds={half} score={Score(Ours):0.000} plain={Score(Plain):0.000} worse_than_no_moves={Worse(Ours)}");
+        Console.WriteLine(
+            $"RESULT control seeds={half} score={Score(Ours):0.000} plain={Score(Plain):0.000} worse_than_no_moves={Worse(Ours)}");
     }
 
     private sealed record Row(ControlCase Case, Dictionary<string, ControlScore> Scores)

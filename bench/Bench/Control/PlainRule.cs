@@ -35,8 +35,9 @@ internal sealed class PlainRule(ControlWorld world)
     private void Offload(int source)
     {
         var moves = 0;
-        var own = world.Served.Index().Where(segment => world.Owners[segment.Index] == source && segment.Item > 0);
-        foreach (var (segment, load) in own.OrderByDescending(segment => segment.Item).TakeWhile(_ => seen[source] > Aim && moves < MaxMoves))
+        var own = world.Served.Index().Where(segment => world.Owners[segment.Index] == source && segment.Item > 0)
+            .OrderByDescending(segment => segment.Item);
+        foreach (var (segment, load) in own.TakeWhile(_ => seen[source] > Aim && moves < MaxMoves))
         {
             var target = Array.IndexOf(seen, seen.Min());
             if (seen[target] + (load / capacities[target]) <= Hot)

@@ -13,7 +13,8 @@ internal sealed class ProductRuns(string root)
     /// <param name="traces">Prints the busiest servers at each poll, and then the plans.</param>
     public async Task<ControlScore> RunAsync(ControlCase situation, bool traces)
     {
-        var (template, path) = (Path.Combine(root, $"{situation.Cluster.Number}-{situation.Foresight}"), Path.Combine(root, $"{Guid.NewGuid()}"));
+        var template = Path.Combine(root, $"{situation.Cluster.Number}-{situation.Foresight}");
+        var path = Path.Combine(root, $"{Guid.NewGuid()}");
         await prepared.GetOrAdd(template, _ => new(() => PrepareAsync(situation, template))).Value;
         foreach (var file in Directory.GetFiles(template, "*", SearchOption.AllDirectories))
         {

@@ -85,6 +85,16 @@ internal sealed class CacheCluster
         primaryOfShard[server % Shards] = server;
     }
 
+    /// <summary>Reads the map after a restart of a node. Cold slots would be redirected for minutes, and count as moved.</summary>
+    public async Task RefreshAsync()
+    {
+        var ports = Nodes is null ? [] : await SlotPorts.ReadAsync(Nodes.ClientPorts);
+        foreach (var (slot, port) in ports.Index().Where(slot => slot.Item != 0))
+        {
+            shardOfSlot[slot] = Servers.FindIndex(server => server.Port == port);
+        }
+    }
+
     /// <summary>A node that is down sends no redirect, so its slots are tried on the next one.</summary>
     public void OnUnreachable(int shard)
     {

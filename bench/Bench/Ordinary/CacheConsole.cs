@@ -35,8 +35,7 @@ internal sealed class CacheConsole(ConsoleClient client, Peer process, Func<Peer
     public async Task RestartAsync()
     {
         IsRestarting = true;
-        Native.Signal(process.Id, Native.SigTerm);
-        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        await process.StopAsync();
         process = startAgain();
         await WaitForLoadAsync();
         IsRestarting = false;

@@ -55,8 +55,7 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
             Query("CONFIG", "SET", "shutdown-on-sigterm", keepData ? "save" : "nosave");
         }
 
-        Native.Signal(processId, Native.SigTerm);
-        await process!.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+        await process!.StopAsync();
         Dispose();
     }
 

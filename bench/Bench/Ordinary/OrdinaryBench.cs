@@ -91,6 +91,7 @@ internal static class OrdinaryBench
     {
         scene.Journal.Begin(phase.Name, phase.Stage == PhaseStage.Routine);
         scene.Meter.Gain = 0;
+        await scene.Cluster.RefreshAsync();
         await phase.RunAsync(scene);
         scene.Load.Traffic = new Traffic();
         scene.Journal.Note("back to the usual traffic");

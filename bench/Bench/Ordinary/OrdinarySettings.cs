@@ -10,7 +10,7 @@ internal sealed record OrdinarySettings(
 {
     private const string Routine = "routine", Trouble = "trouble";
 
-    private static readonly Phase[] All = [.. Routines.All, .. Troubles.All];
+    private static readonly Phase[] All = [.. Routines.All, .. Troubles.All, .. PassingLoads.All];
 
     public bool OnNodes { get; init; }
 
@@ -59,8 +59,8 @@ internal sealed record OrdinarySettings(
     /// <summary>The chosen phases in order. Each has a seed of its own, so it is the same when it runs alone.</summary>
     public IEnumerable<(Phase Phase, int Seed)> Phases()
     {
-        bool IsChosen(Phase phase) =>
-            Only.Length == 0 || Only.Contains(phase.Name) || Only.Contains(phase.Stage == PhaseStage.Routine ? Routine : Trouble);
+        bool IsInGroup(Phase phase) => Only.Length == 0 || Only.Contains(phase.Stage == PhaseStage.Routine ? Routine : Trouble);
+        bool IsChosen(Phase phase) => Only.Contains(phase.Name) || (phase.Stage != PhaseStage.OnRequest && IsInGroup(phase));
         var random = new Random(Seed);
         return Array.ConvertAll(All, phase => (Phase: phase, Seed: random.Next()))
             .Where(drawn => IsChosen(drawn.Phase) && !(OnNodes && drawn.Phase.NeedsValkey))

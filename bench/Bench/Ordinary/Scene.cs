@@ -17,6 +17,9 @@ internal enum PhaseStage
     Trouble,
     Outage,
     Leak,
+
+    /// <summary>It runs only when it is named.</summary>
+    OnRequest,
 }
 
 /// <summary>What a phase acts on, and the source of its lengths and sizes.</summary>

@@ -34,6 +34,7 @@ internal static class ViralKeys
     // Returns whether moves relieved the primary in time.
     private static async Task<bool> RunAsync(Scene scene, double limitSeconds)
     {
+        await scene.Cluster.RefreshAsync();
         var (cluster, journal, shard) = (scene.Cluster, scene.Journal, scene.AnyShard());
         var (primary, keys) = (cluster.Primary(shard), Choose(scene, shard));
         journal.Current.ViralKeys += keys.Count;
@@ -58,7 +59,8 @@ internal static class ViralKeys
             // What a read of a hot key costs depends on the machine, so the reads grow until the primary is saturated.
             if (isInPlace && journal.Now - began is > 2 and < RampSeconds && scene.Meter.Latest[shard] < Saturated)
             {
-                scene.Load.Traffic = scene.Load.Traffic with { ViralLevel = 1.08 * scene.Load.Traffic.ViralLevel };
+                var growth = cluster.Nodes is null ? 1.08 : 1.3;
+                scene.Load.Traffic = scene.Load.Traffic with { ViralLevel = growth * scene.Load.Traffic.ViralLevel };
             }
 
             if (isInPlace && journal.Now - began is >= RampSeconds and <= NamingSeconds)

@@ -12,15 +12,15 @@ internal sealed record Tenant(int Primary, double PerSecond, params string[] Com
 
     public bool ReadsReplica { get; init; }
 
-    /// <summary>A script that creates its key.</summary>
+    /// <summary>A script that creates its key in 100 calls, which ARGV[1] numbers. Our nodes limit the writes of one.</summary>
     public string Create { get; init; } = "redis.call('SET', KEYS[1], string.rep('v', 100))";
 }
 
 /// <summary>A load that makes the first primary, or its replica, the busiest server.</summary>
 internal sealed record Mix(string Name, IReadOnlyList<Tenant> Tenants)
 {
-    private const string List = "for i = 1, 40000 do redis.call('RPUSH', KEYS[1], 'element') end";
-    private const string Hash = "for i = 1, 100000 do redis.call('HSET', KEYS[1], i, string.rep('v', 80)) end";
+    private const string List = "for i = 1, 400 do redis.call('RPUSH', KEYS[1], 'element') end";
+    private const string Hash = "for i = 1, 1000 do redis.call('HSET', KEYS[1], 1000 * ARGV[1] + i, string.rep('v', 80)) end";
 
     private static readonly Tenant[] Others = [Get(1, 300), Get(2, 300)];
 

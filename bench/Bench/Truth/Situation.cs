@@ -19,8 +19,8 @@ internal sealed record Situation(string Name, Action<Stage> Begin, Func<JsonElem
     /// <summary>No move relieves it, so there must be no plan.</summary>
     public bool CannotMove { get; init; }
 
-    /// <summary>It needs DEBUG, which our nodes lack.</summary>
-    public bool NeedsDebug { get; init; }
+    /// <summary>Our nodes have no DEBUG, and stop serving a client that does not read instead of buffering.</summary>
+    public bool SkipsNodes { get; init; }
 
     /// <summary>All situations. Their keys belong to no cluster, so they only serve to choose from.</summary>
     public static IReadOnlyList<Situation> All { get; } = With((prefix, _) => [prefix]);
@@ -52,7 +52,7 @@ internal sealed record Situation(string Name, Action<Stage> Begin, Func<JsonElem
                 stage.Send(500, _ => ["GET", posts[0]]);
             },
             Seconds = 20,
-            NeedsDebug = true,
+            SkipsNodes = true,
             CannotMove = true,
         },
         new("redirects", s => s.Send(1200, random => ["GET", foreign[random.Next(100)]]), cause => Text(cause, "command") == "(redirects)")
@@ -85,6 +85,7 @@ internal sealed record Situation(string Name, Action<Stage> Begin, Func<JsonElem
         new("buffers", s => s.Send(200, _ => ["GET", gate], readsReplies: false), cause => Text(cause, "kind") == "client-buffers")
         {
             Prepare = stage => stage.Run([["SET", gate, new string('v', 5000)]]),
+            SkipsNodes = true,
             IsOfMemory = true,
         },
     ];

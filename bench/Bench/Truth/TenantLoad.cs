@@ -23,7 +23,7 @@ internal sealed class TenantLoad : IDisposable
         var tag = Enumerable.Range(0, int.MaxValue).Select(n => $"{{t{n}}}").First(text => KeyName.SlotOfTag(text) / 16 == segment);
         (Tenant, this.cluster, Slot) = (tenant, cluster, tenant.Command.Contains(Tenant.Key) ? KeyName.SlotOfTag(tag) : null);
         using var pipe = new RespPipe(cluster.Ports[tenant.Primary]);
-        pipe.Send([["EVAL", $"{tenant.Create} return 1", "1", $"{tag}:data"]], 1);
+        pipe.Send(Enumerable.Range(0, 100).Select(part => new[] { "EVAL", $"{tenant.Create} return 1", "1", $"{tag}:data", $"{part}" }), 1);
         var request = Encode([.. tenant.Command.Select(word => word == Tenant.Key ? $"{tag}:data" : word)]);
         requests = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(request, tenant.Depth)));
         running = Task.Factory.StartNew(
@@ -69,7 +69,7 @@ internal sealed class TenantLoad : IDisposable
             using var client = new TcpClient("127.0.0.1", Tenant.ReadsReplica ? cluster.ReplicaOf(primary!.Value) : primary!.Value);
             using var reader = new StreamReader(client.GetStream(), Encoding.Latin1, bufferSize: scratch.Length);
             (client.NoDelay, client.ReceiveTimeout) = (true, 60_000);
-            client.GetStream().Write(Encoding.ASCII.GetBytes(Encode(["READONLY"])));
+            client.GetStream().Write(Encoding.ASCII.GetBytes(Encode([Tenant.ReadsReplica ? "READONLY" : "PING"])));
             for (primary = Skip(reader, scratch); primary is null && !isDisposed;)
             {
                 // A rate of a few requests is a timer's, and would be too noisy to measure otherwise.

@@ -47,7 +47,7 @@ internal static class TruthBench
                 results.Add(await RunAsync(engine, mix));
             }
 
-            foreach (var situation in Situation.All.Where(s => s.Name == (only ?? s.Name) && (engine is not null || !s.NeedsDebug)))
+            foreach (var situation in Situation.All.Where(s => s.Name == (only ?? s.Name) && (engine is not null || !s.SkipsNodes)))
             {
                 Console.WriteLine($"\n{engine?.Name ?? "our nodes"}, {situation.Name}");
                 runs.Add(await SituationRun.RunAsync(engine, situation.Name));
@@ -169,6 +169,8 @@ internal static class TruthBench
             stage.Send(50, _ => ["GET", key]);
         }
 
+        // Our nodes write checkpoints after the fill.
+        await Task.Delay(TimeSpan.FromSeconds(2 * MeasureSeconds));
         var without = await cluster.MeasureAsync(MeasureSeconds);
         await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(MeasureSeconds));

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents;
@@ -13,6 +14,8 @@ namespace ShardConsole.EndToEnd.Fleets;
 public abstract class ConditionContract(FleetHost host)
 {
     private const int Keys = 6000, Pipeline = 100;
+
+    private IEnumerable<Condition> Conditions => host.Services.GetRequiredService<HealthMonitor>().Conditions;
 
     private FleetNode Server
     {
@@ -73,6 +76,40 @@ public abstract class ConditionContract(FleetHost host)
         await Eventually.TrueAsync("it has ended", () => Task.FromResult(incidents.Open!.All(incident => incident.Id != loss.Id)));
     }
 
+    [Fact]
+    public async Task A_frozen_server_is_down_and_a_frozen_cluster_is_unreachable()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGSTOP.");
+        var (first, processes) = (Server.Member.Name, new List<int>());
+        foreach (var node in host.Fleet.State.Nodes)
+        {
+            using var client = await RespConnection.OpenAsync(node.Member.Addresses.ClientPort);
+            processes.Add(int.Parse((await client.ExecuteAsync("INFO", "server")).Text!.Split("process_id:")[1].Split('\r')[0], null));
+        }
+
+        try
+        {
+            await SignalAsync("STOP", processes[..1]);
+            await UntilAsync($"{first} is down", () => Holds("server-down"));
+            await SignalAsync("STOP", processes);
+            await UntilAsync("the cluster is unreachable", () => Holds("cluster-unreachable"));
+        }
+        finally
+        {
+            await SignalAsync("CONT", processes);
+        }
+
+        await UntilAsync("all has cleared", () => Conditions.All(condition => condition.Group != CauseGroup.Availability));
+    }
+
+    private static Task UntilAsync(string what, Func<bool> isTrue) => Eventually.TrueAsync(what, () => Task.FromResult(isTrue()));
+
+    private static async Task SignalAsync(string signal, List<int> processes)
+    {
+        using var kill = System.Diagnostics.Process.Start("sh", ["-c", $"kill -{signal} {string.Join(' ', processes)}"]);
+        await kill.WaitForExitAsync();
+    }
+
     // The keys of other servers get MOVED.
     private static async Task WriteAsync(RespConnection client, int first)
     {
@@ -97,8 +134,8 @@ public abstract class ConditionContract(FleetHost host)
         return client;
     }
 
-    private bool Holds(string kind) => host.Services.GetRequiredService<HealthMonitor>().Conditions
-        .Any(condition => condition.Rule.Kind == kind && condition.Subject == Server.Member.Name);
+    private bool Holds(string kind) =>
+        Conditions.Any(c => c.Rule.Kind == kind && (c.Subject.Length == 0 || c.Subject == Server.Member.Name));
 }
 
 [Collection<FleetContractCollection>]

@@ -12,8 +12,17 @@ internal static class OverloadGoal
     {
         var over = search.Model.Input.IsUrgent ? search.Current.FullNodes() : search.Current.HotSpots(steps);
         Subject[] hot = [.. over.Where(search.Model.MayOffload)];
-        var objective = Objective.ForOverload(steps, search.Options) with { GainsAtMean = true };
+        var objective = ObjectiveOf(search, steps);
         var offloading = new Offloading(search, objective);
+
+        // Where time counts, a small hot segment that takes its target over the limit beats copying many large ones.
+        if (search.Model.Input.ExpectedSeconds is not null)
+        {
+            foreach (var cpu in hot.Where(source => source is { IsNode: true, Resource: null }))
+            {
+                Overflow(search, objective, cpu, null);
+            }
+        }
 
         // Only moves help a shard. They relieve its node too, which may then need no leader transfer.
         offloading.Move([.. hot.Where(source => !source.IsNode)], _ => 1);
@@ -61,6 +70,20 @@ internal static class OverloadGoal
             .Where(source => model.CopiesCanWait(source) && model.MayOffload(source) && planned.Baseline.IsHot(source, steps))
             .Where(source => planned.Peak(source, steps) <= (1 + PlanLimits.Margin) * source.Limit);
         new Offloading(search, Objective.ForOverload(steps, search.Options)).Move([.. sources], _ => 1);
+    }
+
+    private static Objective ObjectiveOf(LocalSearch search, int steps)
+    {
+        var (input, objective) = (search.Model.Input, Objective.ForOverload(steps, search.Options) with { GainsAtMean = true });
+        if (input.ExpectedSeconds is null || !search.Model.Members.Any(node => node.IsSaturated))
+        {
+            return objective;
+        }
+
+        // The demand on a saturated node is a guess, and even load leaves the most room for its error.
+        var aim = PlanLimits.Aim(search.Options);
+        var even = double.MinNumber(aim, (Benefit.Utilisation(search.Current, 1).Mean + PlanLimits.Margin) / input.Scores.ComfortZone);
+        return objective with { Aim = subject => subject is { IsNode: true, Resource: null } ? even : aim };
     }
 
     // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.

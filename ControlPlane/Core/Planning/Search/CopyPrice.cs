@@ -29,6 +29,7 @@ internal sealed class CopyPrice
         var input = model.Input;
         (this.model, this.options) = (model, options);
         var overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * PricePerOverheadMinute / PricePerCopyMinute;
+        overheadBytes = input.ExpectedSeconds is null ? overheadBytes : options.CopyBytesPerSecond;
 
         // A stall costs what could be copied while the source rests from it.
         double StallBytes(int segment) => (input.Stalls.GetValueOrDefault(new SegmentId((ushort)segment))?.DeleteMs ?? 0) / 1000
@@ -39,6 +40,11 @@ internal sealed class CopyPrice
         var average = Math.Max(1, segmentBytes.DefaultIfEmpty().Average());
         perByte = Math.Min(options.MinReliefPerCopy / average, PricePerCopyMinute / (60 * options.CopyBytesPerSecond))
             * (input.Scores.Reactive is null ? 1 : MeasuredShare);
+        if (input.ExpectedSeconds is { } seconds)
+        {
+            // The objective counts slow minutes, for as long as a measured load is assumed to last.
+            perByte = input.Scores.Outlook.MeasuredLasts.TotalMinutes / seconds / options.CopyBytesPerSecond;
+        }
     }
 
     public double Of(Evaluation placement, ReadOnlySpan<Change> changes) =>

@@ -43,8 +43,10 @@ internal static class CauseRanking
         return WithTies([.. causes.OrderByDescending(Together).ThenByDescending(Rank).ThenByDescending(cause => cause.Share)]);
     }
 
+    // A small remainder says nothing about the pace of the named slots.
     private static double PaceOf(NodeCauses node) =>
         node.Causes.FirstOrDefault(IsEven) is { UsualShare: > 0 } spread && HasRisen(spread, 1)
+        && 2 * spread.Share > node.Causes.Where(cause => cause.Slot is not null).Sum(cause => cause.Share)
             ? spread.Share!.Value / spread.UsualShare.Value : 1;
 
     private static bool IsEven(HeatCause cause) => cause.Kind is CauseKind.Spread or CauseKind.Unknown;

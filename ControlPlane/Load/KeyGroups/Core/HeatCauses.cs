@@ -8,8 +8,6 @@ namespace ShardConsole.ControlPlane.Load.KeyGroups.Core;
 /// <summary>Lists what a node's CPU is spent on.</summary>
 internal static class HeatCauses
 {
-    private const int MostSlots = 8;
-
     /// <summary>A cause with less of the node's CPU is not listed by itself.</summary>
     private const double LeastShare = 0.03;
 
@@ -26,9 +24,10 @@ internal static class HeatCauses
     /// <param name="usualOf">The baseline of all slots of a node.</param>
     /// <param name="noKeys">Why key names are missing; null if they are read.</param>
     /// <param name="seasonal">Each segment's seasonal baseline at this time; empty without a forecast.</param>
+    /// <param name="overloadedSince">The real time at which a rise began its open episode; otherwise null.</param>
     public static ServerExplanation Of(
         FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, Func<FleetNode, Baseline?> usualOf, string? noKeys,
-        IReadOnlyList<float> seasonal)
+        IReadOnlyList<float> seasonal, DateTimeOffset? overloadedSince)
     {
         var (account, capacity) = (node.Account, node.Member.Capacity);
         var total = TotalOf(node);
@@ -37,6 +36,9 @@ internal static class HeatCauses
 
         var peers = state.Nodes.Where(peer => peer.Id != node.Id && TotalOf(peer) > 0 && IsPrimary(peer) == IsPrimary(node));
         var causes = total > 0 ? CauseRanking.Of(Of(node), [.. peers.Select(Of)]) : [];
+
+        // A load that started with the control plane has been above its baseline ever since.
+        causes = causes.ConvertAll(cause => cause.Since < overloadedSince ? cause with { Since = overloadedSince } : cause);
         HeatCause[] limit = account?.Limits.Cpu != LimitSource.Measured ? []
             : [new(CauseKind.CpuLimit, null) { Millicores = capacity.CpuMillicores, MoveHelps = true }];
         string?[] unknown =
@@ -116,7 +118,7 @@ internal static class HeatCauses
         };
         HeatCause Dated(HeatCause cause, Baseline? own) => own is null ? InStep(cause) : With(cause, own, total);
 
-        var causes = slots.Where(slot => slot.Millicores >= LeastShare * total).OrderByDescending(slot => slot.Millicores).Take(MostSlots)
+        var causes = slots.Where(slot => slot.Millicores >= LeastShare * total).OrderByDescending(slot => slot.Millicores)
             .Select(slot => Dated(OfSlot(slot, Math.Min(1, slot.Millicores / total), node, costly, hotKeys), slot.Usual)).ToList();
         var rest = Math.Max(0, (ofSlots / total) - causes.Sum(cause => cause.Share!.Value));
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
@@ -19,8 +20,6 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 internal sealed class ControlReplay(
     ScoringOptions scoring, PlanningOptions planning, int everySeconds, Func<PaperMoment, PaperForecast?>? forecasts) : IPaperPolicy
 {
-    private static readonly TimeSpan Settling = TimeSpan.FromMinutes(1);
-
     // A replay's refusals are never shown, and finding them takes as long as planning.
     private readonly SettingsSnapshot settings = new(
         0, null, "", "", new() { AutoApply = true, Policies = [new("replay", true, int.MaxValue, long.MaxValue, 0, 0)] },
@@ -28,9 +27,10 @@ internal sealed class ControlReplay(
         planning with { MaxRefusals = 0 });
 
     private readonly List<Approved> approved = [];
+    private readonly List<PlanInEffect> started = [];
     private DateTimeOffset nextForecast, nextLook, nextSteering;
-    private (ImmutableArray<ShardInfo> Shards, PaperBurden Burden)? known;
-    private bool isWaiting;
+    private DateTimeOffset? measuredAt;
+    private EpisodeLog episodes = EpisodeLog.Empty;
 
     /// <summary>Whether leader balancing runs before the step.</summary>
     public bool Steers { get; init; }
@@ -89,13 +89,17 @@ internal sealed class ControlReplay(
 
     private bool IsDue(PaperMoment moment)
     {
+        var load = new ClusterLoad(moment.Map, moment.Members, moment.Measured, scoring.ComfortZone, scoring.ThresholdMillicores);
+        var (before, plans) = (episodes, started.ConvertAll(plan => plan with { IsRunning = moment.UnderWay.Count > 0 }));
+        (episodes, measuredAt) = (EpisodeTracker.Next(episodes, load, moment.Now, moment.Now - measuredAt ?? default, plans), moment.Now);
+        started.RemoveAll(_ => moment.UnderWay.Count == 0);
         if (forecasts is not null && moment.Now >= nextForecast)
         {
             nextForecast = moment.Now.AddSeconds(everySeconds);
             return true;
         }
 
-        return moment.Now >= nextLook && (isWaiting || IsOverNow(moment));
+        return episodes.Open.Any(episode => episode.IsOver) && (moment.Now >= nextLook || episodes.HasNewsSince(before));
     }
 
     private void Step(PaperMoment moment, PlanningInput input)
@@ -103,14 +107,13 @@ internal sealed class ControlReplay(
         var open = approved.ConvertAll(one => one.Left.Count == one.Plan.ActionCount
             ? new OpenPlan(one.Plan.Hash, PlanState.Scheduled, one.Plan, IsDeferredByPolicy: true)
             : new OpenPlan(one.Plan.Hash, PlanState.Running, one.Plan));
-        var decision = ControlStep.Decide(new PlanFacts(PlanOccasion.Due, Counting(input, approved), settings, open, Restraints(moment)));
+        var decision = ControlStep.Decide(new(PlanOccasion.Due, Counting(input, approved), settings, open, Restraints(moment), episodes));
         approved.RemoveAll(one => decision.Withdrawn.Any(withdrawn => withdrawn.Plan == one.Plan.Hash));
         if (decision is PlanDecision.Propose { Approval: not null, Result.Plan: { } plan })
         {
             approved.Add(new Approved(plan, decision.Result.Basis, [.. Enumerable.Range(1, plan.ActionCount)]));
         }
 
-        isWaiting = decision.HotSpots.Any(spot => spot.Action == HotSpotAction.Wait);
         nextLook = moment.Now.AddSeconds(planning.LookSeconds);
     }
 
@@ -124,6 +127,12 @@ internal sealed class ControlReplay(
         }
 
         var dropped = SecondLook.At(Counting(input.Value, approved.Where(other => other != one)), planning, one.Plan, one.Left, one.Basis);
+        if (one.Left.Count == one.Plan.ActionCount)
+        {
+            started.Add(
+                new(one.Plan, now, SlowSeconds.Of(one.Plan, input.Value.Stalls, planning), input.Value.Scores.Measured, IsRunning: true));
+        }
+
         one.Left.ExceptWith(moves.Select(move => move.Number).Concat(transfers.Select(transfer => transfer.Number)));
         var cause = one.Basis.IsMeasured ? TransferCause.Measured : TransferCause.Forecast;
         return new PaperOrders(
@@ -132,21 +141,8 @@ internal sealed class ControlReplay(
     }
 
     // In a simulation the load moves exactly with its segments, so no promise is ever missed.
-    private List<Restraint> Restraints(PaperMoment moment)
-    {
-        NodeId? Leader(ShardId shard) => moment.Map.Find(shard)?.PreferredLeader;
-        var changes = moment.Past.Where(move => moment.Now - move.EndedAt < Settling)
-            .SelectMany(move => new[] { move.From, move.To }, (move, shard) => (Node: Leader(shard), Ago: moment.Now - move.EndedAt))
-            .Concat(moment.UnderWay.Select(move => (Node: Leader(move.From), Ago: TimeSpan.Zero)))
-            .ToLookup(change => change.Node, change => (TimeSpan?)change.Ago);
-        var sincePlan = moment.UnderWay.Count == 0 ? changes.Min(node => node.Min()) : null;
-        var loads = BurdenOf(moment).Of(moment.Measured, moment.Map.Owners);
-        return
-        [
-            .. moment.Members.Where((node, n) => Restraint.IsSettling(node, loads[n], changes[node.Member.Id].Min(), sincePlan, Settling))
-                .Select(node => new Restraint(node.Member.Id, node.Member.Name, "", IsMiss: false)),
-        ];
-    }
+    private static List<Restraint> Restraints(PaperMoment moment) =>
+        [.. moment.UnderWay.Select(move => new Restraint(moment.Map.Find(move.From)!.PreferredLeader, "", "", IsMiss: false)).Distinct()];
 
     private ScoreInput Measured(PaperMoment moment)
     {
@@ -172,30 +168,6 @@ internal sealed class ControlReplay(
         NodeBytesPerSecond = moment.Limits.NodeBytesPerSecond,
         ClusterBytesPerSecond = moment.Limits.ClusterBytesPerSecond,
     };
-
-    // Moves under way count as done.
-    private bool IsOverNow(PaperMoment moment)
-    {
-        var (burden, owners) = (BurdenOf(moment), moment.Map.Owners.ToBuilder());
-        foreach (var move in moment.UnderWay)
-        {
-            owners[move.Segment.Value] = move.To;
-        }
-
-        var loads = burden.Of(moment.Measured, owners.ToImmutable());
-        var limits = moment.Members.Select(node => scoring.ComfortZone * node.Member.Capacity.CpuMillicores);
-        return burden.Led.Any(load => load > scoring.ThresholdMillicores) || limits.Where((max, n) => max > 0 && loads[n] > max).Any();
-    }
-
-    private PaperBurden BurdenOf(PaperMoment moment)
-    {
-        if (known?.Shards != moment.Map.Shards)
-        {
-            known = (moment.Map.Shards, new PaperBurden(moment.Map, moment.Members, Placement.Alive(moment.Members)));
-        }
-
-        return known.Value.Burden;
-    }
 
     /// <param name="Left">The numbers of the actions that have not started.</param>
     private sealed record Approved(Plan Plan, PlanBasis Basis, HashSet<int> Left)

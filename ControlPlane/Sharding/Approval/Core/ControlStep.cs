@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Plans;
@@ -33,14 +34,25 @@ internal static class ControlStep
     private static PlanDecision Search(PlanFacts facts, List<CheckedHotSpot> spots)
     {
         var settling = facts.Restraints.Where(restraint => facts.Occasion == PlanOccasion.Due && !restraint.IsMiss).ToList();
-        var held = spots.Where(spot => spot.Action is HotSpotAction.Wait or HotSpotAction.NoMove);
-        var input = facts.Input.Holding(held).Restraining(settling).SparingBusyTargets();
+        var priced = spots.FindAll(spot => spot is { Action: HotSpotAction.Relieve, Episode.IsOfNodeCpu: true });
+
+        // A plan that runs anyway also takes the overloads that could not pay for one of their own.
+        var held = spots.FindAll(spot => spot.Action == HotSpotAction.NoMove || (spot.Action == HotSpotAction.Wait && priced.Count == 0));
+        var input = facts.Input.Holding(held).Restraining(settling).SparingBusyTargets() with
+        {
+            ExpectedSeconds = priced.Max(spot => (double?)Payback.ExpectedSeconds(spot.Episode!)),
+        };
 
         // The refusals would call the segments of a settling node pinned.
         var result = Planner.Run(input, settling.Count > 0 ? facts.Settings.Planning with { MaxRefusals = 0 } : facts.Settings.Planning);
         if (facts.Occasion == PlanOccasion.Rebalance)
         {
             return LowPriority(facts, null) ?? (PlanDecision)new PlanDecision.Wait(result);
+        }
+
+        if (priced.Count > 0 && !Pays(result, priced, facts))
+        {
+            return SearchWithout(priced, facts, spots, result);
         }
 
         if (result.Plan is not null)
@@ -50,13 +62,37 @@ internal static class ControlStep
 
         // "No move helps" would be false while the evidence is incomplete, or while settling nodes may make no room.
         var main = spots.Find(spot => result.Findings is [var first, ..] && spot.Subject.Name == first.Subject) ?? spots.FirstOrDefault();
-        if (main is { Action: HotSpotAction.Wait } || (main is not null && settling.Count > 0))
+        var isEarly = main is { Action: HotSpotAction.Wait } or { Episode.HasLasted: false };
+        if (isEarly || (main is null ? IsCooling(facts) : settling.Count > 0))
         {
             return new PlanDecision.Wait(result);
         }
 
         return WithoutPlan(facts, main is { State: HotSpotState.Doubtful } ? result with { NoPlan = NoPlan.Unlikely } : result);
     }
+
+    // The other hot spots may still need a plan.
+    private static PlanDecision SearchWithout(
+        List<CheckedHotSpot> unpaid, PlanFacts facts, List<CheckedHotSpot> spots, PlanningResult result)
+    {
+        var decision = Search(facts, spots.ConvertAll(spot => unpaid.Contains(spot) ? spot with { Action = HotSpotAction.NoMove } : spot));
+        if (decision is not PlanDecision.Rest)
+        {
+            return decision;
+        }
+
+        return decision with { Result = result.Plan is null ? result : decision.Result with { NoPlan = NoPlan.Unpaid } };
+    }
+
+    private static bool Pays(PlanningResult result, List<CheckedHotSpot> priced, PlanFacts facts)
+    {
+        var harms = priced.GroupBy(spot => spot.Episode!.Subject).ToDictionary(node => node.Key, node => node.Max(spot => spot.Harm));
+        return result.Plan is { } plan && Payback.Pays(plan, harms, facts.Episodes, facts.Input, facts.Settings.Planning);
+    }
+
+    // A dip must not withdraw a plan that a person is reading.
+    private static bool IsCooling(PlanFacts facts) => facts.Occasion == PlanOccasion.Due
+        && facts.Open.Any(open => open.State == PlanState.Proposed) && facts.Episodes.Open.Any(e => e is { IsOver: false, Seconds: > 0 });
 
     private static PlanDecision WithPlan(PlanFacts facts, PlanningResult result, PlanDecision.Propose? approved)
     {

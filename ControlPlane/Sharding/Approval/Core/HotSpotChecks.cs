@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using static ShardConsole.ControlPlane.Sharding.Approval.Core.HotSpotAction;
@@ -8,17 +9,13 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <summary>Where a hot spot stands. <see cref="HotSpotChecks.All"/> defines each state.</summary>
 internal enum HotSpotState
 {
-    Cooling,
     AwaitsResize,
-    Unconfirmed,
-    Jumping,
+    Brief,
     Settling,
     Keyless,
-    ClusterWide,
     Doubtful,
     Missed,
-    Saturated,
-    Sustained,
+    Measured,
     Predicted,
 }
 
@@ -39,8 +36,10 @@ internal sealed record HotSpotCheck(
 
 /// <summary>A shard, or one resource of a node, that exceeds its limit or is predicted to.</summary>
 /// <param name="Confidence">Of its forecast.</param>
-/// <param name="IsConfirmed">See <see cref="HotSpotEvidence.IsConfirmed"/>.</param>
-internal sealed record CheckedHotSpot(Subject Subject, HotSpotState State, HotSpotAction Action, double Confidence, bool IsConfirmed);
+/// <param name="Episode">See <see cref="HotSpotEvidence.EpisodeOf"/>.</param>
+/// <param name="Harm">See <see cref="HotSpotEvidence.HarmOf"/>.</param>
+internal sealed record CheckedHotSpot(
+    Subject Subject, HotSpotState State, HotSpotAction Action, double Confidence, Episode? Episode, double Harm);
 
 /// <summary>The one table of when to act on a hot spot. The control step and the manual both come from it.</summary>
 internal static class HotSpotChecks
@@ -48,45 +47,36 @@ internal static class HotSpotChecks
     /// <summary>The first row that applies decides.</summary>
     public static readonly IReadOnlyList<HotSpotCheck> All =
     [
-        new(HotSpotState.Cooling, Wait, "a plan waits for approval, and the overload ended less than a minute ago",
-            (_, evidence, spot) => !evidence.IsHotBefore(spot, DateTimeOffset.MaxValue)),
         new(HotSpotState.AwaitsResize, NoMove, "a scale-out that needs no further approval comes first",
             (facts, evidence, spot) => !evidence.IsHotBefore(spot, facts.Input.Until)),
-        new(HotSpotState.Unconfirmed, Wait,
-            "no forecast shows it, it has not lasted two of the last three minutes, and its node is not saturated",
-            (_, evidence, spot) => !evidence.IsConfirmed(spot) && !evidence.IsSaturated(spot)),
-        new(HotSpotState.Jumping, Wait, "its load is jumping and not yet over the limit, so a plan would be too small",
-            (facts, evidence, spot) => !facts.Input.Scores.IsOverNow && facts.Input.Scores.Rising.Any(n => n == evidence.NodeOf(spot))),
-        new(HotSpotState.Settling, Wait, "the effect of the last plan is not measured yet. That takes a minute, or 12 s on a full node",
+        new(HotSpotState.Brief, Wait,
+            "it has done too little harm to pay for any plan, or has just fallen below its limit. An unforeseen overload of a shard, a "
+            + "disk or a network has to last two minutes",
+            (_, evidence, spot) => evidence.IsBrief(spot)),
+        new(HotSpotState.Settling, Wait, "a plan is offloading its node, or may be missing its promise there",
             (facts, evidence, spot) => facts.Restraints.Any(restraint => !restraint.IsMiss && restraint.Node == evidence.NodeOf(spot))),
         new(HotSpotState.Keyless, NoMove, "it would be within its limit with no more keyless work than its peers have",
             (_, evidence, spot) => evidence.IsKeyless(spot)),
-        new(HotSpotState.ClusterWide, NoMove,
-            "no other node has room, and all traffic has risen alike or the nodes average over 90 %",
-            (_, evidence, spot) => evidence.IsClusterWide(spot)),
         new(HotSpotState.Doubtful, NoMove,
-            "its forecast errs by over 10 % or has under 50 % confidence, and the mean is within the limit. Beyond two hours, the mean "
-            + "may be 15 % above it",
-            (_, evidence, spot) => evidence.IsDoubtful(spot)),
+            "it is not measured, follows a real overload within half an hour, and is overdue or below 90 %. Or its forecast errs by "
+            + "over 10 % or has under 50 % confidence, and the mean is within the limit. Beyond two hours, the mean may be 15 % above it",
+            (_, evidence, spot) => evidence.IsUnmeasured(spot) || evidence.IsDoubtful(spot)),
         new(HotSpotState.Missed, AskPerson, "an earlier plan missed its promise on the node",
             (facts, evidence, spot) => facts.Restraints.Any(restraint => restraint.Node == evidence.NodeOf(spot))),
-        new(HotSpotState.Saturated, Relieve,
-            "load that can move takes its node above 90 %. If most other nodes rose with it, that has to last 40 s",
-            (_, evidence, spot) => evidence.IsSaturated(spot)),
-        new(HotSpotState.Sustained, Relieve, "it is measured, and has lasted or was predicted",
-            (_, evidence, spot) => evidence.IsMeasured(spot)),
+        new(HotSpotState.Measured, Relieve, "it is measured. A plan for a node's CPU has to pay its price",
+            (_, evidence, spot) => evidence.EpisodeOf(spot) is not null),
         new(HotSpotState.Predicted, Relieve, "it is only predicted", (_, _, _) => true),
     ];
 
     public static List<CheckedHotSpot> Of(PlanFacts facts)
     {
-        var evidence = new HotSpotEvidence(facts.Input);
-        var cooled = facts.Open.Any(open => open.State == PlanState.Proposed) ? evidence.Cooled : [];
+        var evidence = new HotSpotEvidence(facts.Input, facts.Episodes);
         return
         [
-            .. from spot in evidence.HotSpots.Concat(cooled)
+            .. from spot in evidence.HotSpots
                let row = All.First(check => check.Applies(facts, evidence, spot))
-               select new CheckedHotSpot(spot, row.State, row.Action, evidence.ConfidenceOf(spot), evidence.IsConfirmed(spot)),
+               select new CheckedHotSpot(
+                   spot, row.State, row.Action, evidence.ConfidenceOf(spot), evidence.EpisodeOf(spot), evidence.HarmOf(spot)),
         ];
     }
 }

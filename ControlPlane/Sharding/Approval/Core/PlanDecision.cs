@@ -15,10 +15,6 @@ internal abstract record PlanDecision(PlanningResult Result)
     /// <summary>Empty unless the step ran on its own behalf.</summary>
     public IReadOnlyList<CheckedHotSpot> HotSpots { get; init; } = [];
 
-    /// <summary>Time alone can change the decision, so the step has to run again soon.</summary>
-    public bool AwaitsEvidence => HotSpots.Any(spot =>
-        spot.State is HotSpotState.Unconfirmed or HotSpotState.Cooling || (!spot.IsConfirmed && Result.Plan is null));
-
     /// <summary>Store the plan. It replaces the waiting ones that <see cref="PlanSuccession"/> names.</summary>
     /// <param name="Approval">Set if a policy approves it now.</param>
     /// <param name="CutFrom">The size of the whole plan, if this is a part of one.</param>

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Plans;
 
@@ -33,7 +34,7 @@ internal enum PlanOccasion
 /// <param name="IsEstimated">The history's split among the slots is estimated.</param>
 internal sealed record PlanFacts(
     PlanOccasion Occasion, PlanningInput Input, SettingsSnapshot Settings, IReadOnlyList<OpenPlan> Open,
-    IReadOnlyList<Restraint> Restraints, bool IsEstimated = false)
+    IReadOnlyList<Restraint> Restraints, EpisodeLog Episodes, bool IsEstimated = false)
 {
     public FleetState Cluster { get; init; } = FleetState.Unknown;
 

@@ -55,7 +55,7 @@ internal static class PolicySearch
         };
 
         // A measured overload gets the policy's few moves first. Predicted ones get the next plan.
-        var isAnyMeasured = spots.Exists(spot => spot.State is HotSpotState.Saturated or HotSpotState.Sustained);
+        var isAnyMeasured = spots.Exists(spot => spot.State == HotSpotState.Measured);
         var narrowed = input.Restraining(facts.Restraints) with
         {
             LeadersStay = input.LeadersStay || !Allows(PlanActions.Transfer),

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
@@ -41,7 +42,7 @@ internal sealed record PromiseTerms(
 /// <param name="Traffic">Each segment's bytes received and sent a second; NaN if unknown.</param>
 /// <param name="Settling">The model time that the measurement takes to follow a change.</param>
 internal sealed record PromiseSample(
-    DateTimeOffset Now, ScoreBoard Board, MeasuredLoad Cpu, (float In, float Out)[] Traffic, TimeSpan Settling)
+    DateTimeOffset Now, ScoreBoard Board, MeasuredLoad Cpu, (float In, float Out)[] Traffic, TimeSpan Settling, EpisodeLog Episodes)
 {
     public ILookup<NodeId, (int Segment, LoadRole Role)> Hosted { get; } = Placement.Hosted(Board.Map, Placement.Alive(Board.Members));
 }
@@ -159,11 +160,12 @@ internal static class PromiseCheck
         // The cost of a request drifts on all nodes alike. That must not turn a small relief into a miss.
         var drift = Math.Max(0, nodes.Select(node => node.Measured - node.Expected).Order().ElementAtOrDefault((nodes.Count - 1) / 2));
         var pledges = terms.Pledges.ToDictionary(pledge => pledge.Node);
+        bool IsOverloaded(NodePromise node) => pledges[node.Node].IsInvolved && sample.Episodes.Of(node.Name) is { IsOver: true };
         return nodes.ConvertAll(node => node with
         {
-            Miss = MissOf(pledges[node.Node], node, drift, sample.Board.ComfortZone),
+            Miss = IsOverloaded(node) ? MissOf(pledges[node.Node], node, drift) : null,
             IsImplausible = node.Expected > Math.Max(Implausible * node.Measured, node.Measured + PlanLimits.Far),
-            IsOverloaded = pledges[node.Node].IsInvolved && node.Measured > PlanLimits.Hot * sample.Board.ComfortZone,
+            IsOverloaded = IsOverloaded(node),
         });
     }
 
@@ -188,11 +190,11 @@ internal static class PromiseCheck
             : state;
     }
 
-    private static PromiseMiss? MissOf(Pledge pledge, NodePromise node, double drift, double comfortZone)
+    private static PromiseMiss? MissOf(Pledge pledge, NodePromise node, double drift)
     {
         var (relief, excess) = (pledge.Before - pledge.After, node.Measured - Math.Max(node.Promised, node.Expected));
         var tolerance = relief > 0 ? Math.Min(PlanLimits.Far, Math.Max(PlanLimits.Margin, relief / 2) + drift) : PlanLimits.Far;
-        return !pledge.IsInvolved || node.Measured <= comfortZone || excess <= tolerance ? null
+        return excess <= tolerance ? null
             : relief > 0 ? PromiseMiss.NotRelieved : PromiseMiss.AbovePromise;
     }
 

@@ -44,8 +44,10 @@ internal static class Announcements
             return true;
         }
 
+        // It is expected to reach other servers.
+        static bool IsWandering(IncidentCondition told) => told.Subject.Length == 0 && told.Kind == ConditionTable.Saturated.Kind;
         return !incident.Active.Any(told => told.Announced && told.Severity >= condition.Severity
-            && (told.Subject == condition.Subject || condition.Subject.Length == 0));
+            && (told.Subject == condition.Subject || condition.Subject.Length == 0 || IsWandering(told)));
     }
 
     private static TimeSpan PauseFor(IncidentCondition condition, Incident incident)

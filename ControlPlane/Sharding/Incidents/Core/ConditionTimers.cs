@@ -65,7 +65,7 @@ internal sealed class ConditionTimers
     public List<ConditionTimer> Advance(Observation seen)
     {
         var holding = seen.Conditions.DistinctBy(c => c.Key).ToDictionary(c => c.Key);
-        foreach (var (key, condition) in holding.Where(pair => !pair.Value.IsMending))
+        foreach (var (key, condition) in holding)
         {
             if (!timers.TryAdd(key, new ConditionTimer(condition, seen.Now)))
             {
@@ -76,13 +76,7 @@ internal sealed class ConditionTimers
         var ended = new List<ConditionTimer>();
         foreach (var (key, timer) in timers.ToList())
         {
-            var condition = holding.GetValueOrDefault(key);
-            if (condition is { IsMending: false } || (condition is null && seen.IsUnknown(timer.Condition)))
-            {
-                continue;
-            }
-
-            if (Fade(timer, seen.Elapsed, isMending: condition is not null))
+            if (!holding.ContainsKey(key) && !seen.IsUnknown(timer.Condition) && Fade(timer, seen.Elapsed))
             {
                 timers.Remove(key);
                 ended.Add(timer);
@@ -107,7 +101,7 @@ internal sealed class ConditionTimers
     }
 
     /// <summary>Returns true if the condition is over.</summary>
-    private static bool Fade(ConditionTimer timer, TimeSpan elapsed, bool isMending)
+    private static bool Fade(ConditionTimer timer, TimeSpan elapsed)
     {
         timer.Gone += elapsed;
         if (timer.HasLasted)
@@ -117,7 +111,7 @@ internal sealed class ConditionTimers
 
         // A server that is down for a tenth of the time is in trouble. Short peaks of load are normal up to a third of it.
         timer.Held -= elapsed / (timer.Condition.Group == CauseGroup.Availability ? 10 : 2);
-        return isMending || timer.Held <= TimeSpan.Zero;
+        return timer.Held <= TimeSpan.Zero;
     }
 
     // Servers reach a limit seconds apart. Those that are halfway go with the first, so that one message names them all.

@@ -217,6 +217,6 @@ internal sealed class IncidentTracker
         // What went away during a silence is not announced when the silence ends.
         var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && timer.Gone > TimeSpan.Zero);
         var cause = condition.Cause.Length > 0 ? condition.Cause : timer.Condition.Cause;
-        return condition with { Returns = timer.Returns, Silenced = isSilenced, Cause = cause };
+        return condition with { Returns = timer.Returns, Silenced = isSilenced, Cause = cause, Progress = timer.Condition.Progress };
     }
 }

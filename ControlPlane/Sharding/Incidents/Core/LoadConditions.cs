@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
@@ -10,10 +11,10 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
-/// <summary>Finds the servers and shards that exceed a limit, now or in the forecast.</summary>
+/// <summary>Words the episodes, and the overloads of the forecast, as conditions.</summary>
 /// <param name="hotKeyOf">A segment's hottest key; null if it is unknown.</param>
 internal sealed class LoadConditions(
-    FleetState state, ScoreBoard board, Relief relief, ClusterTerms terms, Func<SegmentId, HotKey?> hotKeyOf)
+    FleetState state, ScoreBoard board, EpisodeLog episodes, Relief relief, ClusterTerms terms, Func<SegmentId, HotKey?> hotKeyOf)
 {
     /// <summary>The planner leaves a load alone that is barely above its limit.</summary>
     private const double Far = 1 + PlanLimits.Far;
@@ -26,59 +27,82 @@ internal sealed class LoadConditions(
     {
         List<Condition> measured = [.. OfCpu(), .. OfShards()];
         var overloaded = measured.Select(condition => condition.Subject).ToHashSet();
-        return [.. measured, .. Predicted().Where(c => !overloaded.Contains(c.Subject)), .. OfGrowth(), .. OfOtherResources()];
+        var predicted =
+            Predicted().Where(c => !overloaded.Contains(c.Subject) && !relief.IsPlanned(c.Instance, FindingResource.Cpu, c.DueAt));
+        return [.. measured, .. predicted, .. OfGrowth(), .. OfOtherResources()];
     }
 
-    private static double Ratio(double? used, double capacity) => capacity > 0 ? used / capacity ?? double.NaN : double.NaN;
+    // A server that is down has a condition of its own.
+    private IEnumerable<Episode> Overloads => episodes.Open.Where(episode => episode.IsOver)
+        .Where(episode => !board.Members.Any(node => !node.Alive && node.Member.Name == episode.Subject));
 
     private IEnumerable<Condition> OfCpu()
     {
-        // The moving mean filters out single readings. The latest reading shows the height, and the end, without delay.
-        var nodes = board.Members.Where(member => member.Alive).Select(member => (
-            Node: member, Mean: Ratio(member.Use?.CpuMillicores, member.Member.Capacity.CpuMillicores),
-            Latest: Ratio(state.Find(member.Member.Id)?.Use.CpuMillicores, member.Member.Capacity.CpuMillicores))).ToList();
-        var average = nodes.Where(n => n.Node.IsPrimary != false).Select(n => n.Latest).Where(double.IsFinite).DefaultIfEmpty().Average();
-        var isClusterFull = average > board.ComfortZone;
-        foreach (var (node, _, latest) in nodes.Where(n => n.Mean > board.ComfortZone / Far && n.Latest > board.ComfortZone))
+        var loads = board.Members.Zip(ClusterLoad.Of(board).Latest()).Where(node => node.First.TakesLoad).Select(node => node.Second)
+            .Where(double.IsFinite).DefaultIfEmpty().ToList();
+        var isClusterFull = loads.Average() > board.ComfortZone;
+        var advice = isClusterFull && loads.Min() >= board.ComfortZone / Far
+            ? $"The {terms.Nouns.Primaries} average {Words.Percent(loads.Average())}, so no move helps. Add capacity, or reduce the load."
+            : "";
+        foreach (var episode in Overloads.Where(episode => episode.IsOfNodeCpu))
         {
-            var name = node.Member.Name;
-            if (latest >= PlanLimits.Full)
+            var name = episode.Subject;
+            if (episode.Load >= PlanLimits.Full)
             {
                 yield return Of(ConditionTable.Saturated, $"{Label(name)} is saturated");
             }
 
-            if (isClusterFull || latest > Far * board.ComfortZone)
+            // An overload that wanders lasts on no server, and so is the cluster's.
+            if (episode.Load >= PlanLimits.Full && episodes.Episodes.Any(other => Precedes(other, episode)))
+            {
+                yield return Of(ConditionTable.Saturated, $"Saturation keeps moving, and is now on {name}") with { Subject = "" };
+            }
+
+            if (isClusterFull || episode.Load > Far * board.ComfortZone)
             {
                 yield return Of(ConditionTable.Overload, $"{Label(name)} exceeds its CPU comfort zone");
             }
 
             Condition Of(ConditionRule rule, string title)
             {
-                var advice = isClusterFull && !nodes.Exists(n => n.Node.IsPrimary != false && n.Latest < board.ComfortZone / Far)
-                    ? $"The {terms.Nouns.Primaries} average {Words.Percent(average)}, so no move helps. Add capacity, or reduce the load."
-                    : "";
-                var evidence = $"Its CPU is at {Words.Percent(latest)} (comfort zone {Words.Percent(board.ComfortZone)}).";
+                var evidence = $"Its CPU is at {Words.Percent(episode.Load)} (comfort zone {Words.Percent(board.ComfortZone)}).";
                 return rule.On(name, title, IncidentText.Join(evidence, advice)) with
                 {
                     Cause = MainCause.OfCpu(terms, name),
-                    IsMending = relief.IsUnderWay(name, FindingResource.Cpu),
+                    Progress = ProgressOf(name, FindingResource.Cpu),
                 };
             }
         }
     }
 
+    private bool Precedes(Episode other, Episode episode) =>
+        other is { IsOfNodeCpu: true, IsOver: false } && !(other.EndedAt < episode.BeganAt)
+        && (other.Harm >= SlowSeconds.PerPlan || episodes.Remedies.Any(r => r.Surcharge > 0 && r.Nodes.Contains(other.Subject)));
+
+    private string ProgressOf(string name, FindingResource resource)
+    {
+        if (relief.Running(name, resource) is { } plan)
+        {
+            return $"Plan {plan.Id[..4]} is running to relieve it.";
+        }
+
+        return resource == FindingResource.Cpu && episodes.Remedies.LastOrDefault(remedy => remedy.Surcharge > 0) is { } failed
+            ? $"The relief by plan {failed.Plan[..4]} did not last, so the next plan waits until an overload stays on the same keys."
+            : "";
+    }
+
     private IEnumerable<Condition> OfShards()
     {
-        foreach (var shard in board.Shards.Where(shard => shard.Now > Far * board.ThresholdMillicores))
+        var overloaded = Overloads.Where(episode => !episode.IsNode && episode.Load > Far).Select(episode => episode.Subject);
+        foreach (var shard in board.Shards.IntersectBy(overloaded, shard => shard.Shard.ToString()))
         {
             var (name, leader) = (shard.Shard.ToString(), LeaderOf(shard.Shard));
-            var isMending = relief.IsUnderWay(name, FindingResource.Cpu);
             var evidence = $"Its load is {terms.PlainLoad(shard.Now)} (limit {terms.PlainLoad(board.ThresholdMillicores)}).";
             var condition = ConditionTable.ShardOverload.On(leader, $"{Label(shard.Shard)} exceeds its {Threshold()}", evidence) with
             {
                 Instance = name,
                 Cause = MainCause.OfCpu(terms, leader),
-                IsMending = isMending,
+                Progress = ProgressOf(name, FindingResource.Cpu),
                 Page = Plans,
             };
             yield return condition;
@@ -111,7 +135,7 @@ internal sealed class LoadConditions(
             .Where(node => node.Score.PeakRatio > Far * board.ComfortZone);
 
         // An overload that is too unlikely for a plan is no reason for an incident either.
-        var evidence = new HotSpotEvidence(new PlanningInput(ahead.MadeAt, ahead, []));
+        var evidence = new HotSpotEvidence(new PlanningInput(ahead.MadeAt, ahead, []), episodes);
         var likely = evidence.HotSpots.Where(spot => spot.Resource is null && !evidence.IsDoubtful(spot)).Select(s => s.Name).ToHashSet();
         foreach (var (score, name) in nodes.Where(node => likely.Contains(node.Name)))
         {
@@ -128,7 +152,6 @@ internal sealed class LoadConditions(
             ConditionTable.OverloadPredicted.On(server, title, NoPlan) with
             {
                 Instance = name,
-                IsMending = relief.IsPlanned(name, FindingResource.Cpu, at),
                 Page = Plans,
                 DueAt = at,
             };
@@ -143,7 +166,7 @@ internal sealed class LoadConditions(
             yield return rule.On(name, $"{Label(name)} is running out of memory", $"{evidence} {rule.Remedy}") with
             {
                 Cause = MainCause.OfGrowth(terms, name),
-                IsMending = relief.IsUnderWay(name, FindingResource.Memory),
+                Progress = ProgressOf(name, FindingResource.Memory),
                 DueAt = course.FullAt,
             };
         }
@@ -151,26 +174,17 @@ internal sealed class LoadConditions(
 
     private IEnumerable<Condition> OfOtherResources()
     {
-        foreach (var node in board.Members.Where(member => member.Alive))
+        foreach (var episode in Overloads.Where(episode => episode.Resource is not null))
         {
-            var (name, has) = (node.Member.Name, node.Member.Capacity);
-            (FindingResource Resource, double Ratio)[] uses =
-            [
-                (FindingResource.Memory, node.Evicts ? 0 : Ratio(node.Use?.MemoryBytes, has.MemoryBytes)),
-                (FindingResource.Disk, Ratio(node.Use?.DiskBytesPerSecond, has.DiskBytesPerSecond)),
-                (FindingResource.Network, Ratio(node.Use?.NetworkBytesPerSecond, has.NetworkBytesPerSecond)),
-            ];
-            foreach (var (resource, ratio) in uses.Where(use => use.Ratio > board.ComfortZone))
+            var (name, resource) = (episode.Subject, Enum.Parse<FindingResource>($"{episode.Resource}"));
+            var rule = resource == FindingResource.Memory ? ConditionTable.MemoryHigh : ConditionTable.TrafficHigh;
+            var evidence = $"Utilisation is {Words.Percent(episode.Load)} (limit {Words.Percent(board.ComfortZone)}). {rule.Remedy}";
+            yield return rule.On(name, $"{Label(name)} exceeds its {Show.Word(resource)} comfort zone", evidence) with
             {
-                var rule = resource == FindingResource.Memory ? ConditionTable.MemoryHigh : ConditionTable.TrafficHigh;
-                var evidence = $"Utilisation is {Words.Percent(ratio)} (limit {Words.Percent(board.ComfortZone)}). {NoPlan} {rule.Remedy}";
-                yield return rule.On(name, $"{Label(name)} exceeds its {Show.Word(resource)} comfort zone", evidence) with
-                {
-                    Instance = Show.Word(resource),
-                    Cause = resource == FindingResource.Memory ? MainCause.OfMemory(terms, name) : "",
-                    IsMending = relief.IsPlanned(name, resource, null),
-                };
-            }
+                Instance = Show.Word(resource),
+                Cause = resource == FindingResource.Memory ? MainCause.OfMemory(terms, name) : "",
+                Progress = ProgressOf(name, resource),
+            };
         }
     }
 

@@ -16,9 +16,10 @@ internal sealed record Relief(IReadOnlyList<StoredPlan> Plans, FleetState State,
 
     public bool IsGrowing => Plans.Any(plan => IsUnderWay(plan) && Grows(plan));
 
-    /// <summary>Relief is coming now, without a person.</summary>
+    /// <summary>The plan that is relieving it now; otherwise null.</summary>
     /// <param name="name">A node or a shard.</param>
-    public bool IsUnderWay(string name, FindingResource resource) => Plans.Any(plan => IsUnderWay(plan) && Relieves(plan, name, resource));
+    public StoredPlan? Running(string name, FindingResource resource) =>
+        Plans.FirstOrDefault(plan => plan.State != PlanState.Done && IsUnderWay(plan) && Relieves(plan, name, resource));
 
     /// <summary>A plan covers it, though that may wait for its time or for approval.</summary>
     /// <param name="dueAt">When the overload begins. A plan that ends before then leaves it to the next plan.</param>

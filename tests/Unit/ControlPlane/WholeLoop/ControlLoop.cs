@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
@@ -29,7 +30,7 @@ internal sealed class ControlLoop : IDisposable
 
     private readonly TestDatabase database = new();
     private readonly SimulatedFleet fleet;
-    private readonly AuditTrail audit;
+    private readonly ServiceProvider services;
     private readonly SettingsStore settings;
     private readonly HistoryStore history;
     private readonly LoadIntake intake;
@@ -47,33 +48,12 @@ internal sealed class ControlLoop : IDisposable
     {
         this.fleet = fleet;
         var clock = new ModelClock(time, ModelClockAnchor.Fresh(time.GetUtcNow(), 1));
-        var start = new SettingsStart(new(), new(), new(), new(), new());
-        audit = new AuditTrail(database, time);
-        settings = new SettingsStore(database, start, audit, time);
+        services = PlanServices.Of(database, fleet, new ScriptedPatterns(), clock, time);
+        (settings, history, intake, calendar) = (Get<SettingsStore>(), Get<HistoryStore>(), Get<LoadIntake>(), Get<EventDesk>());
+        (forecasts, forecaster, scores) = (Get<ForecastStore>(), Get<ForecastJob>(), Get<ScoreKeeper>());
+        (promises, desk, planner) = (Get<PromiseMonitor>(), Get<PlanDesk>(), Get<PlanJob>());
         threshold = new ThresholdDriver(fleet, settings, time, NullLogger<ThresholdDriver>.Instance);
-
-        history = new HistoryStore(new FrameTable(database), new HistoryOptions(), clock);
-        intake = new LoadIntake(fleet, history, database, new IntakeOptions(), clock, time);
-        calendar = new EventDesk(database, audit, database.Folder, time);
-        forecasts = new ForecastStore(database, new HistoryOptions());
-        forecaster = new ForecastJob(
-            history, forecasts, new EventLearner(history, calendar, start.Forecasting), start.Forecasting, settings, new JobsOptions(),
-            new ForecastStateFile(database.Folder, NullLogger<ForecastStateFile>.Instance), clock, time, NullLogger<ForecastJob>.Instance);
-        scores = new ScoreKeeper(fleet, intake, forecasts, settings, database, history, clock, row => PlanRecord.Contents(row).Plan);
-
-        var plans = new PlanStore(database, start.Approval, audit, fleet);
-        var inputs = new PlanningInputs(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
-        promises = new PromiseMonitor(plans, intake, clock);
-        var maker = new PlanMaker(fleet, inputs, plans, promises, settings);
-        var check = new PlanCheck(fleet, scores, inputs, settings);
-        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, inputs, start.Approval), plans, settings, clock);
-        var steering = new SteeringDesk(fleet, scores, inputs, plans, settings, clock);
-        desk = new PlanDesk(plans, maker, inputs, membership, check, settings, fleet, clock);
-        planner = new PlanJob(
-            forecasts, scores, plans, maker, inputs, desk, check, steering, promises, settings, clock, time, NullLogger<PlanJob>.Instance);
-        rollout = new RolloutDriver(
-            plans, check, fleet, settings, () => intake.Live!.ClientP99Ms, start.Rollout, clock, time, NullLogger<RolloutDriver>.Instance);
-
+        rollout = ActivatorUtilities.CreateInstance<RolloutDriver>(services, () => intake.Live!.ClientP99Ms, new RolloutOptions());
         intake.Taken += fleet.Reported;
     }
 
@@ -129,7 +109,7 @@ internal sealed class ControlLoop : IDisposable
     {
         var isPlanned = plans.Any(p => PlanStates.Open.Contains(p.State)) || forecasts.Latest(LoadMetric.Cpu) is null;
         var ofLoad = scores.Newest is { } board
-            ? new LoadConditions(fleet.State, board, Relief.None, ClusterTerms.OwnNodes, _ => null).Find() : [];
+            ? new LoadConditions(fleet.State, board, Get<EpisodeStore>().Log, Relief.None, ClusterTerms.OwnNodes, _ => null).Find() : [];
         return ofLoad.Where(condition => !isPlanned || condition.Rule == ConditionTable.MemoryRunsOut)
             .Concat(PlanConditions.OfPromises(promises.Missed)).Select(condition => condition.ToItem());
     }
@@ -137,12 +117,11 @@ internal sealed class ControlLoop : IDisposable
     public void Dispose()
     {
         rollout.Dispose();
-        planner.Dispose();
-        promises.Dispose();
         threshold.Dispose();
-        settings.Dispose();
-        audit.Dispose();
-        history.Dispose();
+        services.Dispose();
         database.Dispose();
     }
+
+    private T Get<T>()
+        where T : notnull => services.GetRequiredService<T>();
 }

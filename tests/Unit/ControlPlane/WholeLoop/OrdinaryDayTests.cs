@@ -66,7 +66,7 @@ public sealed class OrdinaryDayTests
 
         var run = await PlayAsync(day.With((tenant, minute) => day.Viral(tenant, 0, minute < 0.5 ? 0 : 0.81), 4));
 
-        Assert.True(run.Executed == 1 && Scenario.MinuteOf(run.Proposed.First().MadeAt) is >= 2.4 and < 3.5, run.ToString());
+        Assert.True(run.Executed == 1 && Scenario.MinuteOf(run.Proposed.First().MadeAt) is >= 1.5 and < 3, run.ToString());
     }
 
     [Theory]

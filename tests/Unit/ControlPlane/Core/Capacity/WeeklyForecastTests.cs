@@ -38,6 +38,13 @@ public sealed class WeeklyForecastTests
     }
 
     [Theory]
+    [InlineData(1, 100)]
+    [InlineData(2, 180)]
+    [InlineData(5, 180)]
+    public void A_rise_that_has_lasted_for_two_days_holds_for_the_next_ones(int days, double expected) => Assert.Equal(
+        expected, new WeeklyForecast(Days(21, day => day < 21 - days ? 100 : 180)).PeakOf(Monday.AddDays(22), _ => 1).Expected, 1.0);
+
+    [Theory]
     [InlineData(12, 300)]
     [InlineData(3, 100)]
     public void An_event_raises_the_peak_only_if_its_hour_becomes_the_busiest(int at, double peak) =>

@@ -51,12 +51,23 @@ public sealed class DemandEstimatorTests
     }
 
     [Fact]
-    public void A_peak_on_other_tenants_than_announced_needs_servers_once()
+    public void A_peak_on_other_tenants_than_announced_counts_once()
     {
         var board = Score([400, 50, 600], Rising([400, 450, 200], 18) with { RecentCpu = [Usual, Usual, Usual] });
 
-        Assert.Equal(1450, board.Shards.Sum(shard => shard.PerStep[0]), 1e-3);
+        Assert.Equal(1050, board.Shards.Sum(shard => shard.PerStep[0]), 1e-3);
         Assert.Equal(1050, board.Sustained().Shards.Sum(shard => shard.PerStep[0]), 1e-3);
+    }
+
+    [Fact]
+    public void A_predicted_peak_adds_to_the_measured_rise_of_other_keys()
+    {
+        var input = new ClusterCase().With(1, 400, 50).With(2, 200).Input() with { Measured = Rising([800, 50, 200], 18) };
+        input.Cpu!.Frame.Mean[8][1] = 200;
+
+        var board = Scorer.Run(input, new ScoringOptions { ThresholdMillicores = 840 });
+
+        Assert.Equal((200, 1000), (board.Segments[1].Peak, board.Shards[0].Peak));
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class SurpriseTests
         var board = Case.Board();
         var result = Worded.Run(Case.Plan(), new PlanningOptions());
 
-        Assert.Equal([new MeasuredOverload("s-01", IsUnforeseen: true, IsSaturated: false)], board.MeasuredOverloads);
+        Assert.Equal([new MeasuredOverload("s-01", IsUnforeseen: true)], board.MeasuredOverloads);
         Assert.Equal(120, board.Shards[0].PerStep[0], 1e-3);
         Assert.Equal(42, board.Shards[0].PerStep[12], 1e-3);
         Assert.StartsWith("s-01 is at 120 millicores (threshold 100).", result.Reason, StringComparison.Ordinal);
@@ -61,7 +61,7 @@ public sealed class SurpriseTests
     {
         var board = Scorer.Run(new ClusterCase { Shape = _ => 0.35, CpuMillicores = 150 }.With(1, 60, 60).With(2, 5).Input(), new ScoringOptions { ThresholdMillicores = 1e6 });
 
-        Assert.Equal([new MeasuredOverload("n1", IsUnforeseen: true, IsSaturated: false)], board.MeasuredOverloads);
+        Assert.Equal([new MeasuredOverload("n1", IsUnforeseen: true)], board.MeasuredOverloads);
     }
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class ImportCorrectorTests : IDisposable
     private readonly HistoryStore history;
     private readonly LoadIntake intake;
     private readonly ImportCorrector corrector;
+    private readonly EpisodeStore episodes;
     private long sequence;
 
     public ImportCorrectorTests()
@@ -34,7 +35,8 @@ public sealed class ImportCorrectorTests : IDisposable
         (table, store) = (new FrameTable(database), new ImportStore(database));
         history = new HistoryStore(table, new HistoryOptions(), clock);
         intake = new LoadIntake(fleet, history, database, new IntakeOptions(), clock, real);
-        corrector = new ImportCorrector(store, table, history, intake, log);
+        episodes = new(database, NullLogger<EpisodeStore>.Instance);
+        corrector = new ImportCorrector(store, table, history, intake, episodes, log);
     }
 
     public void Dispose()
@@ -81,7 +83,7 @@ public sealed class ImportCorrectorTests : IDisposable
         await ServeAsync(minutes: 1, readsPerSecond: 1000, micros: 20);
         await AssertImportedAsync(cpu: 4, reads: 200);
 
-        var restarted = new ImportCorrector(store, table, history, intake, NullLogger<ImportCorrector>.Instance);
+        var restarted = new ImportCorrector(store, table, history, intake, episodes, NullLogger<ImportCorrector>.Instance);
         await ServeAsync(minutes: 9, readsPerSecond: 1000, micros: 20, restarted);
         await AssertImportedAsync(cpu: 20, reads: 1000);
         Assert.Empty(store.List(1)[0].Warnings);
@@ -135,6 +137,30 @@ public sealed class ImportCorrectorTests : IDisposable
         await ImportAsync();
         await ServeAsync(minutes: 6, readsPerSecond: 5, micros: 200);
         Assert.Empty(table.ReadScales());
+    }
+
+    [Fact]
+    public async Task A_surge_does_not_scale_a_new_import()
+    {
+        await ImportAsync();
+        await episodes.UpdateAsync(_ => new([new("n1", true, null, Start) { Risen = [0] }], []), default);
+
+        await ServeAsync(minutes: 3, readsPerSecond: 5000, micros: 20);
+
+        await AssertImportedAsync(cpu: 20, reads: 1000);
+    }
+
+    [Fact]
+    public void A_bulk_load_does_not_set_the_price_of_later_requests()
+    {
+        var cost = new OperationCost(1);
+        void Serve(int reports, int reads, int micros) =>
+            Array.ForEach(new int[reports], _ => cost.Add([Reports.Load(0, reads, 0, reads * micros)]));
+
+        Serve(30, 30_000, 10);
+        Serve(900, 700, 80);
+
+        Assert.InRange(cost.Current().Read, 70, 80);
     }
 
     [Theory]

@@ -3,11 +3,30 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
 
 namespace ShardConsole.Unit.ControlPlane.Load.KeyGroups;
 
 public sealed class HeatCausesTests
 {
+    [Fact]
+    public void Sixteen_tenants_outrank_a_small_remainder_and_rose_when_the_overload_began()
+    {
+        var (start, jump) = (DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddMinutes(9));
+        var node = Reports.State().Nodes[0] with
+        {
+            Replicas = [new(new(1), ReplicaRole.Leader, 1, Reports.N1, 1, 1, 1, 1)],
+            Account = new("h", new(default, default, default)) { Cpu = new(500, 0, 0) },
+        };
+        var tenants = Enumerable.Range(0, 16)
+            .Select(n => new HotSlot(n, n, $"t{n}", "n1", 28, 0, 0, 1, 1, false) { Usual = new(7, start) });
+
+        var server = HeatCauses.Of(node, FleetState.Unknown, [.. tenants], _ => new(120, start), null, [], jump);
+
+        Assert.Equal(CauseKind.Tenant, server.Causes[0].Kind);
+        Assert.Equal("16 slots rose from 22 % to 90 % of the capacity at 00:09 UTC", server.Change);
+    }
+
     [Theory]
     [InlineData(60, 20, 0)]
     [InlineData(490, 190, 0)]
@@ -21,7 +40,7 @@ public sealed class HeatCausesTests
             new Dictionary<NodeId, int>(), null);
         var slot = new HotSlot(5, 0, "feed:1", "n1", ofKey, 0, 0, 1, 1, false) { Key = "feed:1" };
 
-        var causes = HeatCauses.Of(node, FleetState.Unknown, [slot], _ => null, null, []).Causes;
+        var causes = HeatCauses.Of(node, FleetState.Unknown, [slot], _ => null, null, [], null).Causes;
 
         Assert.Equal((2, remedies), (causes.Count, causes.Count(cause => cause.Remedy.Length > 0)));
     }

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -20,7 +21,7 @@ public sealed class ControlStepTests
     private static readonly PlanningInput Input = new ClusterCase { Nodes = 4, Shards = 4, Threshold = 900 }
         .With(1, 280, 280, 280).With(2, 280, 280, 280).With(3, 100).With(4, 100).Plan();
 
-    private static readonly PlanSignals Signals = new(new object(), People, Input.Scores, []);
+    private static readonly PlanSignals Signals = new(new object(), People, Input.Scores, [], EpisodeLog.Empty);
 
     [Fact]
     public void The_planner_is_due_for_each_new_input_and_not_otherwise()
@@ -36,81 +37,50 @@ public sealed class ControlStepTests
     }
 
     [Theory]
-    [InlineData(1.42, false)]
-    [InlineData(1.46, true)]
-    public void The_planner_is_due_again_when_a_slight_overload_grows(double ratio, bool isDue)
+    [InlineData(5, 10, false)]
+    [InlineData(45, 50, true)]
+    [InlineData(300, 305, false)]
+    [InlineData(300, 400, true)]
+    public void The_planner_is_due_again_when_the_harm_has_grown_enough(int before, int seconds, bool isDue)
     {
-        PlanSignals At(double measured) =>
-            Signals with { Scores = new ClusterCase { Threshold = 900, MeasuredRatio = measured }.With(1, 250, 250).With(2, 100).Board() };
+        PlanSignals At(int age) => Signals with { Episodes = Overloads.Of(Input.Scores, age) };
 
-        Assert.Equal(isDue, ControlTrigger.IsDue(At(1.41), At(ratio), TimeSpan.FromSeconds(5)));
+        Assert.Equal(isDue, ControlTrigger.IsDue(At(before), At(seconds), TimeSpan.FromSeconds(5)));
     }
 
     [Fact]
     public void No_plan_is_stored_while_the_last_one_is_being_measured() =>
         Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
 
-    [Fact]
-    public void A_plan_for_a_node_whose_load_is_jumping_waits_until_the_height_is_known()
-    {
-        var jumping = Input.Scores with { MeasuredOverloads = [], Rising = [ClusterCase.Node(1), ClusterCase.Node(2)] };
-        var level = jumping with { Rising = [] };
-
-        Assert.IsType<PlanDecision.Wait>(ControlStep.Decide(new(PlanOccasion.Due, Input with { Scores = jumping }, Policy, [], [])));
-        Assert.True(ControlTrigger.IsDue(Signals with { Scores = jumping }, Signals with { Scores = level }, TimeSpan.FromSeconds(5)));
-        Assert.IsType<PlanDecision.Propose>(ControlStep.Decide(new(PlanOccasion.Due, Input with { Scores = level }, Policy, [], [])));
-    }
-
     [Theory]
-    [InlineData(0.95f, true)]
-    [InlineData(0.84f, false)]
-    public void A_sustained_load_gets_no_plan_while_it_is_falling(float latestRatio, bool isPlanned)
+    [InlineData(1000, 300, 10, 0, false)]
+    [InlineData(1000, 300, 15, 0, true)]
+    [InlineData(770, 300, 150, 0, false)]
+    [InlineData(770, 300, 250, 0, true)]
+    [InlineData(1000, 720, 20, 0, false)]
+    [InlineData(1000, 720, 200, 0, true)]
+    [InlineData(1000, 300, 90, 6, false)]
+    [InlineData(1000, 300, 120, 6, true)]
+    public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, double wasted, bool isPlanned)
     {
-        var (scores, cpu, lasting) = (Input.Scores, Input.Scores.Measured.Cpu, LoadWindow.DefaultLasting);
-        var measured = scores.Measured with
-        {
-            LatestCpu = [.. cpu.Select(load => latestRatio * load)],
-            Window = new LoadWindow([new LoadSample(2 * lasting, cpu, new float[cpu.Length])], lasting),
-        };
-        scores = scores with { Measured = measured, Outlook = scores.Outlook with { Raised = [.. scores.Map.Shards.Select(s => s.Id)] } };
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
+            .With(1, [.. Enumerable.Repeat(load / 10, 10)]).With(2, peers).With(3, peers).Plan();
+        var failed = new Remedy("abcd", ClusterCase.Now, wasted, ["n3"], Shift.None, 1, 0) { IsWorking = false };
 
-        var decision = ControlStep.Decide(new(PlanOccasion.Due, Input with { Scores = scores }, Policy, [], []));
+        var decision = ControlStep.Decide(Facts(input, Policy) with { Episodes = Overloads.Of(input.Scores, seconds, new([], [failed])) });
 
         Assert.Equal(isPlanned, decision is PlanDecision.Propose);
     }
 
     [Theory]
-    [InlineData(0, 0, 450, 10, false)] // A deploy: the traffic returns with new connections.
-    [InlineData(500, 200, 0, 10, false)] // A burst that only reaches the peers' level of some minutes ago.
-    [InlineData(0, 0, 450, 45, true)]
-    [InlineData(500, 400, 0, 10, true)]
-    public void A_saturation_has_to_last_if_the_peers_jumped_too(float own, float peers, double keyless, int seconds, bool isPlanned)
+    [InlineData(1, true)]
+    [InlineData(0.5, false)]
+    public void A_load_that_is_predicted_for_now_gets_a_plan_at_once_but_only_if_it_is_measured(double measured, bool isPlanned)
     {
-        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 900 }
-            .With(1, [.. Enumerable.Repeat(94.0, 10)]).With(2, 440).With(3, 440).Plan();
-        IEnumerable<LoadSample> Samples(int length, float first, float others, double connections = 0) => Enumerable.Repeat(
-            new LoadSample(TimeSpan.FromSeconds(5), [.. Enumerable.Repeat(first / 10, 10), others, others], new float[12])
-            {
-                Keyless = input.Scores.Members.ToDictionary(node => node.Member.Id, _ => connections),
-            },
-            length / 5);
-        LoadSample[] samples = [.. Samples(150, 550, 440), .. Samples(20, own, peers), .. Samples(seconds, 940, 440, keyless)];
-        var scores = input.Scores with { Measured = input.Scores.Measured with { Window = new(samples, LoadWindow.DefaultLasting) } };
+        var input = new ClusterCase { Threshold = 900, MeasuredRatio = measured }.With(1, 280, 280, 280).With(2, 100).Plan();
 
-        var decision = ControlStep.Decide(new(PlanOccasion.Due, input with { Scores = scores }, Policy, [], []));
-
-        Assert.Equal(isPlanned, decision is PlanDecision.Propose);
-    }
-
-    [Theory]
-    [InlineData(780, false)]
-    [InlineData(550, true)]
-    public void A_full_cluster_gets_no_plan_although_its_rise_is_forgotten(double lightest, bool isPlanned)
-    {
-        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 2000 }
-            .With(1, [.. Enumerable.Repeat(56.0, 20)]).With(2, 970).With(3, lightest).Plan();
-
-        Assert.Equal(isPlanned, ControlStep.Decide(new(PlanOccasion.Due, input, Policy, [], [])) is PlanDecision.Propose);
+        Assert.Equal(
+            isPlanned, ControlStep.Decide(Facts(input, Policy) with { Episodes = Overloads.Of(input.Scores) }) is PlanDecision.Propose);
     }
 
     [Fact]
@@ -137,7 +107,7 @@ public sealed class ControlStepTests
     {
         var values = Start.Values with { Policies = [new("one", true, 1, long.MaxValue, 0.6, 5)], FourEyes = rule, FourEyesAboveMoves = 1 };
 
-        var decision = ControlStep.Decide(new(PlanOccasion.Due, Input, People with { Values = values }, [], []));
+        var decision = ControlStep.Decide(Facts(Input, People with { Values = values }));
 
         Assert.Equal((moves, moves == 1), (decision.Result.Plan!.Moves.Length, decision is PlanDecision.Propose { Approval: not null }));
     }
@@ -153,7 +123,7 @@ public sealed class ControlStepTests
         };
         var cluster = Reports.State() with { Map = Input.Scores.Map, Nodes = [.. Input.Scores.Members.Select(Node)] };
 
-        var decision = ControlStep.Decide(new(PlanOccasion.Due, Input, Policy, [], []) { Cluster = cluster });
+        var decision = ControlStep.Decide(Facts(Input, Policy) with { Cluster = cluster });
 
         Assert.NotNull(Assert.IsType<PlanDecision.Propose>(decision).Approval);
         Assert.Equal([ClusterCase.Shard(4), ClusterCase.Shard(4)], decision.Result.Plan!.Moves.Select(move => move.To));
@@ -164,8 +134,8 @@ public sealed class ControlStepTests
     {
         var input = new ClusterCase { Threshold = 900 }.With(1, 430, 430).With(2, 430, 430).Plan();
 
-        Assert.IsType<PlanDecision.Wait>(ControlStep.Decide(new(PlanOccasion.Due, input, Policy, [], [On(2, isMiss: false)])));
-        Assert.IsType<PlanDecision.Rest>(ControlStep.Decide(new(PlanOccasion.Due, input, Policy, [], [])));
+        Assert.IsType<PlanDecision.Wait>(ControlStep.Decide(Facts(input, Policy) with { Restraints = [On(2, isMiss: false)] }));
+        Assert.IsType<PlanDecision.Rest>(ControlStep.Decide(Facts(input, Policy)));
     }
 
     [Fact]
@@ -175,7 +145,7 @@ public sealed class ControlStepTests
         var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
             .With(1, [240, 240, .. light]).With(2, light).With(3, light).Plan();
 
-        var moves = ControlStep.Decide(new(PlanOccasion.Due, input, Policy, [], [])).Result.Plan!.Moves;
+        var moves = ControlStep.Decide(Facts(input, Policy)).Result.Plan!.Moves;
 
         Assert.InRange(moves.Length, 1, 8);
         Assert.Contains(moves, move => move.Segment.Value < 2);
@@ -192,7 +162,7 @@ public sealed class ControlStepTests
         var input = new ClusterCase { Threshold = 2000, Spread = error, Correlation = 1, Shape = k => k >= step ? peak / 400 : 1 }
             .With(1, 100, 100, 100, 100).With(2, 50).Plan();
 
-        var decision = ControlStep.Decide(new(PlanOccasion.Due, input, People, [], []));
+        var decision = ControlStep.Decide(Facts(input, People));
 
         Assert.Equal((state, state == HotSpotState.Predicted), (Assert.Single(decision.HotSpots).State, decision is PlanDecision.Propose));
     }
@@ -200,5 +170,8 @@ public sealed class ControlStepTests
     private static Restraint On(int node, bool isMiss) => new(ClusterCase.Node(node), $"n{node}", "abcdef", isMiss);
 
     private static PlanDecision Decide(PlanOccasion occasion, params Restraint[] restraints) =>
-        ControlStep.Decide(new PlanFacts(occasion, Input, Policy, [], restraints));
+        ControlStep.Decide(Facts(Input, Policy) with { Occasion = occasion, Restraints = restraints });
+
+    private static PlanFacts Facts(PlanningInput input, SettingsSnapshot settings) =>
+        new(PlanOccasion.Due, input, settings, [], [], Overloads.Of(input.Scores, 150));
 }

@@ -12,10 +12,7 @@ public sealed class DrainStatusTests
     public async Task A_drain_asks_for_approval_only_while_a_plan_awaits_it()
     {
         using var world = new PlanWorld();
-        var drains = new DrainPlans();
-        var membership = new MembershipPlans(
-            world.Fleet, world.Intake, world.Scores, new(world.Intake, world.Scores, world.Inputs, new()), world.Plans, world.Settings,
-            world.Clock, drainPlans: drains);
+        var (drains, membership) = (world.Get<DrainPlans>(), world.Membership);
         MigrationStatus[] fill =
         [
             .. Enumerable.Range(1, 16).Select(n => new MigrationStatus(

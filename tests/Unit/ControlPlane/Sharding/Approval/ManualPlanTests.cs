@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -164,6 +165,22 @@ public sealed class ManualPlanTests : HotShardCase
         await World.SetAsync(v => v with { Constraints = [] });
         await World.Job().PollAsync(default);
         Assert.Empty(World.Settings.Now.Values.Constraints);
+    }
+
+    [Theory]
+    [InlineData(6, 0.8, 1)]
+    [InlineData(6, 0.95, 0)]
+    [InlineData(8, 0.8, 0)]
+    public async Task A_forgotten_proposal_holds_its_segments_for_a_week_and_not_on_a_full_node(int days, double load, int reservations)
+    {
+        await MeasureAsync(World);
+        await MoveAsync(0);
+        await World.Get<EpisodeStore>().UpdateAsync(_ => new([new("n1", true, null, Now) { Load = load }], []), default);
+
+        World.Real.Advance(World.Clock.ToReal(TimeSpan.FromDays(days)));
+        await World.Job().TurnAsync(default);
+
+        Assert.Equal(reservations, (await World.Inputs.ReservationsAsync(default)).Count);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
@@ -84,7 +85,7 @@ public sealed class PlanJobTests : IDisposable
     [Fact]
     public async Task A_missed_promise_is_found_however_many_plans_followed_it()
     {
-        var plans = new PlanStore(world.Database, new() { MaxListed = 1 }, world.Audit);
+        var plans = new PlanStore(world.Database, new() { MaxListed = 1 }, world.Audit, world.Fleet, world.Patterns);
         var old = await world.ProposeAsync(PlanWorld.Of("old", 0));
         await plans.CarriedOutAsync(old, TestClock.Start, "ann", default);
         var miss = new PlanPromise(PromiseVerdict.Missed) { Nodes = [new(Reports.N1, "n1", 0.6, 0.9, 1, PromiseMiss.NotRelieved)] };
@@ -94,7 +95,7 @@ public sealed class PlanJobTests : IDisposable
         await MeasureAsync();
         using var promises = new PromiseMonitor(plans, world.Intake, world.Clock);
 
-        await promises.UpdateAsync(world.Scores.Score()!, default);
+        await promises.UpdateAsync(world.Scores.Score()!, EpisodeLog.Empty, default);
 
         Assert.Equal([old.Id], promises.Missed!.Keys);
     }
@@ -122,6 +123,7 @@ public sealed class PlanJobTests : IDisposable
             [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);
         await world.Forecasts.SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(0), []), new ForecastSkill(0.4, 0.4), [.. Enumerable.Repeat(0.8f, 64)], 14)], default);
         using var job = world.Job();
-        await job.TurnAsync(default);
+        await world.Scores.RefreshAsync(default);
+        await job.PollAsync(default);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Administration.Audit;
@@ -24,7 +25,7 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 /// <summary>Everything that keeps, approves and carries out plans, over the two-node cluster of <see cref="Reports"/> and an empty database.</summary>
 internal sealed class PlanWorld : IDisposable
 {
-    private readonly HistoryStore history;
+    private readonly ServiceProvider services;
     private readonly IFleet driven;
 
     /// <param name="other">The fleet instead of <see cref="Fleet"/>.</param>
@@ -34,7 +35,6 @@ internal sealed class PlanWorld : IDisposable
         Database = database ?? new();
         var fleet = other ?? Fleet;
         Clock = TestClock.Model(Real);
-        Audit = new AuditTrail(Database, Real);
         var start = new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions());
         if (stored is not null)
         {
@@ -43,20 +43,8 @@ internal sealed class PlanWorld : IDisposable
             db.SaveChanges();
         }
 
-        Settings = new SettingsStore(Database, start, Audit, Real);
-        history = new HistoryStore(new FrameTable(Database), new HistoryOptions(), Clock);
-        Intake = new LoadIntake(fleet, history, Database, new IntakeOptions(), Clock, Real);
-        Forecasts = new ForecastStore(Database, new HistoryOptions());
-        var scores = Scores = new ScoreKeeper(fleet, Intake, Forecasts, Settings, Database, history, Clock, row => PlanRecord.Contents(row).Plan);
-        Plans = new PlanStore(Database, new ApprovalOptions(), Audit, fleet);
-        Inputs = new PlanningInputs(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
-        Promises = new PromiseMonitor(Plans, Intake, Clock);
-        Maker = new PlanMaker(fleet, Inputs, Plans, Promises, Settings);
-        Check = new PlanCheck(fleet, scores, Inputs, Settings);
-        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Inputs, new ApprovalOptions()), Plans, Settings, Clock);
-        Desk = new PlanDesk(Plans, Maker, Inputs, Membership, Check, Settings, fleet, Clock);
-        Steering = new SteeringDesk(fleet, scores, Inputs, Plans, Settings, Clock);
-        SettingsDesk = new SettingsDesk(Settings, Inputs, Plans, Clock);
+        services = PlanServices.Of(Database, fleet, Patterns, Clock, Real);
+        Desk = Get<PlanDesk>();
         Fleet.State = Reports.State();
         driven = fleet;
     }
@@ -71,35 +59,35 @@ internal sealed class PlanWorld : IDisposable
 
     public ScriptedPatterns Patterns { get; } = new();
 
-    public LoadIntake Intake { get; }
+    public LoadIntake Intake => Get<LoadIntake>();
 
-    public HistoryStore History => history;
+    public HistoryStore History => Get<HistoryStore>();
 
-    public ForecastStore Forecasts { get; }
+    public ForecastStore Forecasts => Get<ForecastStore>();
 
-    public ScoreKeeper Scores { get; }
+    public ScoreKeeper Scores => Get<ScoreKeeper>();
 
-    public PlanStore Plans { get; }
+    public PlanStore Plans => Get<PlanStore>();
 
-    public PlanCheck Check { get; }
+    public PlanCheck Check => Get<PlanCheck>();
 
-    public AuditTrail Audit { get; }
+    public AuditTrail Audit => Get<AuditTrail>();
 
     public PlanDesk Desk { get; }
 
-    public SteeringDesk Steering { get; }
+    public SteeringDesk Steering => Get<SteeringDesk>();
 
-    public PlanMaker Maker { get; }
+    public PlanMaker Maker => Get<PlanMaker>();
 
-    public PlanningInputs Inputs { get; }
+    public PlanningInputs Inputs => Get<PlanningInputs>();
 
-    public PromiseMonitor Promises { get; }
+    public PromiseMonitor Promises => Get<PromiseMonitor>();
 
-    public MembershipPlans Membership { get; }
+    public MembershipPlans Membership => Get<MembershipPlans>();
 
-    public SettingsStore Settings { get; }
+    public SettingsStore Settings => Get<SettingsStore>();
 
-    public SettingsDesk SettingsDesk { get; }
+    public SettingsDesk SettingsDesk => Get<SettingsDesk>();
 
     /// <summary>What the clients' 99th percentile is, milliseconds.</summary>
     public double ClientP99Ms { get; set; } = double.NaN;
@@ -122,8 +110,10 @@ internal sealed class PlanWorld : IDisposable
 
     public async Task<StoredPlan> FindAsync(Plan plan) => (await Plans.FindAsync(plan.Hash, default))!;
 
-    public PlanJob Job() =>
-        new(Forecasts, Scores, Plans, Maker, Inputs, Desk, Check, Steering, Promises, Settings, Clock, Real, NullLogger<PlanJob>.Instance);
+    public PlanJob Job() => Get<PlanJob>();
+
+    public T Get<T>()
+        where T : notnull => services.GetRequiredService<T>();
 
     /// <summary>A driver as after a start of the program.</summary>
     public RolloutDriver Driver(RolloutOptions? options = null) =>
@@ -131,10 +121,7 @@ internal sealed class PlanWorld : IDisposable
 
     public void Dispose()
     {
-        Promises.Dispose();
-        Settings.Dispose();
-        Audit.Dispose();
-        history.Dispose();
+        services.Dispose();
         Database.Dispose();
     }
 }

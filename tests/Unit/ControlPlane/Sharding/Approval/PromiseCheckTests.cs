@@ -113,10 +113,13 @@ public sealed class PromiseCheckTests
         Assert.Equal(holds, Observe(700, (traffic, cpu), (500, 500)).HoldsPolicies);
     }
 
-    private static PromiseSample Sample(int seconds, params (float Traffic, float Cpu)[] nodes) => new(
-        ClusterCase.Now.AddSeconds(seconds), new ClusterCase { Use = n => new NodeUse(nodes[n - 1].Cpu, 0, 0, 0) }.Loaded(1, 1).Board(),
-        new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []), [.. nodes.Select(node => (node.Traffic, node.Traffic))],
-        TimeSpan.FromMinutes(1));
+    private static PromiseSample Sample(int seconds, params (float Traffic, float Cpu)[] nodes)
+    {
+        var board = new ClusterCase { Use = n => new NodeUse(nodes[n - 1].Cpu, 0, 0, 0) }.Loaded(1, 1).Board();
+        return new(
+            ClusterCase.Now.AddSeconds(seconds), board, new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []),
+            [.. nodes.Select(node => (node.Traffic, node.Traffic))], TimeSpan.FromMinutes(1), Overloads.Of(board));
+    }
 
     private PlanPromise Observe(int duration, params (float Traffic, float Cpu)[] nodes)
     {

@@ -70,8 +70,6 @@ public sealed class RebalanceWatchTests : IDisposable
             Assert.True((await world.Desk.ScheduleAsync(plan.Id, null, PlanTiming.Trough, null, "ann", "tonight", default)).Done);
         }
 
-        // A jump that is predicted for these very seconds would wait for its first report.
-        world.Real.Advance(TimeSpan.FromSeconds(20));
         var urgent = (await AfterAsync(1, Hot))!;
 
         Assert.Equal((Planner.Predictive, ends), (urgent.Plan.Kind, (await world.FindAsync(plan.Plan)).State.ToString()));

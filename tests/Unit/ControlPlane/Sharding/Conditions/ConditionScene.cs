@@ -70,7 +70,8 @@ internal sealed class ConditionScene : IDisposable
         var board = Findings.Board ?? CalmBoard with { Members = [.. members] };
         (var found, marks) = DataLoss.Find(marks, state);
         found.AddRange(await plane.Get<ConditionReader>().ReadAsync(default));
-        found.AddRange(new LoadConditions(state, board, Relief.None, ClusterTerms.OwnNodes, _ => new("k", 0.9, 9)).Find());
+        found.AddRange(
+            new LoadConditions(state, board, Overloads.Of(board), Relief.None, ClusterTerms.OwnNodes, _ => new("k", 0.9, 9)).Find());
         found.AddRange(PlanConditions.OfPlans(Findings.Plans, state));
         var items = await plane.Get<ActionList>().ReadAsync(default);
         var rules = found.Select(condition => condition.Rule).Concat(Notices.IntersectBy(items.Select(i => i.Kind), rule => rule.ItemKind));

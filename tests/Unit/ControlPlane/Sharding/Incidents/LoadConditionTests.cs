@@ -10,10 +10,12 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Incidents;
 
 public sealed class LoadConditionTests
 {
+    private const string Running = "Plan 7c1e is running to relieve it.";
+
     private static readonly StoredPlan ForCpu = OrdinaryCache.PlanFor(Reports.N1, PlanState.Running);
 
     [Fact]
-    public void A_node_that_is_short_of_memory_needs_a_person_unless_a_plan_relieves_its_memory()
+    public void A_node_that_is_short_of_memory_stays_so_while_a_plan_relieves_its_memory()
     {
         var cluster = new ClusterCase { Use = n => new NodeUse(10, n == 1 ? 859L << 20 : 1 << 20, 0, 0) }.With(1, 10).With(2, 10);
         var freed = ForCpu.Findings.Nodes[0] with { MemoryBefore = 0.84, MemoryAfter = 0.6 };
@@ -22,18 +24,20 @@ public sealed class LoadConditionTests
 
         Assert.Equal("Node n1 exceeds its memory comfort zone", found.Title);
         Assert.StartsWith("Utilisation is 84 % (limit 70 %).", found.Evidence, StringComparison.Ordinal);
-        Assert.Empty(Find(cluster, ForCpu with { Findings = ForCpu.Findings with { Nodes = [freed] } }));
+        Assert.Empty(found.Progress);
+        Assert.Equal(Running, Assert.Single(Find(cluster, ForCpu with { Findings = ForCpu.Findings with { Nodes = [freed] } })).Progress);
     }
 
     [Fact]
-    public void A_shard_over_its_threshold_needs_a_person_unless_a_plan_is_moving_it()
+    public void A_shard_over_its_threshold_stays_so_while_a_plan_is_moving_it()
     {
         var cluster = new ClusterCase { Threshold = 100 }.With(1, 40, 40, 40).With(2, 10);
         var findings = ForCpu.Findings with { Shards = [new ShardFinding(Reports.S1, 120, 80, 100)] };
         var held = ForCpu with { Findings = findings with { Wait = new(PlanWaitKind.RebalancingPaused, "") } };
 
         Assert.Equal("Shard s-01 exceeds its sharding threshold", Assert.Single(Find(cluster, held)).Title);
-        Assert.Empty(Find(cluster, ForCpu with { Findings = findings }));
+        Assert.Empty(Find(cluster, held)[0].Progress);
+        Assert.Equal(Running, Assert.Single(Find(cluster, ForCpu with { Findings = findings })).Progress);
     }
 
     [Fact]
@@ -62,6 +66,17 @@ public sealed class LoadConditionTests
         Assert.Equal(isNamed, MainCause.OfGrowth(terms, "n1").Contains("user:", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_scale_out_that_is_planned_mutes_nothing_that_is_measured()
+    {
+        var board = new ClusterCase { Use = n => new NodeUse(n == 1 ? 990 : 10, n == 2 ? 859L << 20 : 0, 0, 0) }.Loaded(10, 10).Board();
+        var planned = Relief.None with { IsGrowthPlanned = true };
+
+        var found = new LoadConditions(Reports.State(), board, Overloads.Of(board), planned, ClusterTerms.OwnNodes, _ => null).Find();
+
+        Assert.Equal(["saturated", "overload", "memory-high"], found.Select(condition => condition.Rule.Kind));
+    }
+
     [Theory]
     [InlineData(180, true, true)]
     [InlineData(180, false, false)]
@@ -75,6 +90,7 @@ public sealed class LoadConditionTests
     }
 
     private static List<Condition> Find(ClusterCase cluster, params StoredPlan[] plans) =>
-        new LoadConditions(Reports.State(), cluster.Board(), new(plans, Reports.State(), 0.7), ClusterTerms.OwnNodes, _ => new("k", 0.9, 9))
-            .Find().FindAll(condition => !condition.IsMending);
+        new LoadConditions(
+            Reports.State(), cluster.Board(), Overloads.Of(cluster.Board()), new(plans, Reports.State(), 0.7), ClusterTerms.OwnNodes,
+            _ => new("k", 0.9, 9)).Find();
 }

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Sharding.Approval;
@@ -25,6 +26,7 @@ internal sealed class OrdinaryCache(int seed)
     private CacheDisplacement displacement = new();
     private Dictionary<int, PrimaryMark> marks = [];
     private Topology? topology;
+    private EpisodeLog episodes = EpisodeLog.Empty;
 
     /// <summary>Servers n and n + 3 form a shard.</summary>
     public CacheServer[] Servers { get; } = [.. Enumerable.Range(0, 6).Select(number => new CacheServer(number))];
@@ -56,14 +58,16 @@ internal sealed class OrdinaryCache(int seed)
                 Members = [.. state.Nodes.Select(node => new MemberLoad(node.Member, node.IsServing, node.Use)
                 {
                     IsPrimary = node.Replicas.Any(FleetNode.Leads),
+                    LatestMillicores = node.Use.CpuMillicores,
                     Evicts = node.Evicts,
                 })],
             };
+            episodes = Overloads.Of(board with { MadeAt = Now }, PollSeconds, episodes);
             (var losses, marks) = DataLoss.Find(marks, state);
             var seen = new Observation(Now, TimeSpan.FromSeconds(PollSeconds),
             [
                 .. losses, .. HealthCheck.Of(state, Can, isResponding: true).Conditions, .. PlanConditions.OfPlans(Plans, state),
-                .. new LoadConditions(state, board, new Relief(Plans, state, 0.7), ClusterTerms.OwnNodes, _ => null).Find(),
+                .. new LoadConditions(state, board, episodes, new Relief(Plans, state, 0.7), ClusterTerms.OwnNodes, _ => null).Find(),
                 .. displacement.Observe(state, ClusterTerms.OwnNodes),
             ]);
             Tracker.Observe(seen);

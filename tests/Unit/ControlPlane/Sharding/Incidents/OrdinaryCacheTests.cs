@@ -49,7 +49,7 @@ public sealed class OrdinaryCacheTests
     }
 
     [Fact]
-    public void Viral_keys_that_a_policy_relieves_require_no_action_but_hide_no_other_server()
+    public void Viral_keys_that_a_policy_relieves_require_no_action_unless_the_relief_takes_minutes()
     {
         for (var round = 0; round < 9; round++)
         {
@@ -57,14 +57,15 @@ public sealed class OrdinaryCacheTests
             cache.Plans.Add(OrdinaryCache.PlanFor(cache.Servers[0].Id, PlanState.Running));
             cache.Raise([cache.Servers[0]], 0.52, 20);
             cache.Plans.Clear();
-            cache.Run(10);
+            cache.Run(100);
         }
 
         Assert.Empty(cache.Listed);
 
         cache.Plans.Add(OrdinaryCache.PlanFor(cache.Servers[0].Id, PlanState.Running));
         cache.Raise(cache.Servers[..2], 0.52, 300);
-        Assert.Equal([cache.Servers[1].Name], Only.Servers);
+        Assert.Equal((2, null), (Only.Servers.Count, Only.ResolvedAt));
+        Assert.Contains("Plan 7c1e is running", Only.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -152,6 +153,16 @@ public sealed class OrdinaryCacheTests
 
         Assert.Equal(cause is null ? 0 : 1, cache.Tracker.Open.Count());
         Assert.All(cache.Tracker.Open, loss => Assert.Contains(cause!, loss.Detail, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Saturation_that_moves_to_another_primary_each_minute_sends_one_message()
+    {
+        Array.ForEach([0, 1, 2, 0, 2, 2], primary => cache.Raise([cache.Servers[primary]], 0.53, 60));
+
+        var incident = Assert.Single(cache.Tracker.Incidents);
+        Assert.Equal(1, incident.Revision);
+        Assert.StartsWith("Saturation keeps moving", incident.Title, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -16,6 +16,7 @@ using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Timeline;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
+using ShardConsole.Unit.ControlPlane.Sharding.Conditions;
 
 namespace ShardConsole.Unit.ControlPlane.Sharding.Timeline;
 
@@ -30,7 +31,9 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false, p
         .AddSingleton<HistoryOptions>().AddSingleton<FleetOptions>().AddSingleton<WebhookOptions>().AddSingleton<WebhookStore>()
         .AddSingleton<HealthMonitor>().AddSingleton<TermsSource>().AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>()
         .AddSingleton<IForecastReader>(new FakeCluster(world.Fleet)).AddSingleton<IForecastTrigger>(new FakeCluster(world.Fleet))
-        .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).Add(further).BuildServiceProvider();
+        .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).AddSingleton(world.Get<EpisodeStore>())
+        .AddSingleton(world.Forecasts).AddSingleton<ICapacityQueries, PlaneFindings>().AddSingleton<IPromises, PlaneFindings>()
+        .AddSingleton<IScalingStatus, PlaneFindings>().AddSingleton<ConfigurationStatus>().Add(further).BuildServiceProvider();
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();

@@ -56,8 +56,8 @@ internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight For
     }
 
     public override string ToString() =>
-        $"{Cluster.Servers} servers of {Cluster.ServerBytes / 1e6:0} MB, {Foresight}{(Rises[0] == (Foretold ?? Rises[0]) ? "" : " wrongly")}: "
-        + string.Join("; ", Rises);
+        $"{Cluster.Servers} servers of {Cluster.ServerBytes / 1e6:0} MB, {Foresight}"
+        + (Foretold is null || Rises[0] == Foretold ? ": " : " wrongly: ") + string.Join("; ", Rises);
 
     private static Rise Surprise(Random random, double latest) =>
         Rise.Draw(random, isForeseeable: false) with { Start = random.Between(0, latest) };

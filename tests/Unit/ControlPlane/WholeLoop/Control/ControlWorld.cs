@@ -124,7 +124,8 @@ internal sealed class ControlWorld(ControlCase situation)
         {
             var bytes = 0L;
             var moves = queued.Where(move => (move.From, move.To) == (first.From, first.To))
-                .TakeWhile(move => CopyCost.DeleteMs(bytes += cluster.Bytes[move.Segment]) <= CopyCost.JobDeleteMs || move == first).ToList();
+                .TakeWhile(move => CopyCost.DeleteMs(bytes += cluster.Bytes[move.Segment]) <= CopyCost.JobDeleteMs || move == first)
+                    .ToList();
             queued.RemoveAll(moves.Contains);
             jobs.Add(new Job(moves, moves.Sum(move => cluster.Bytes[move.Segment])));
         }

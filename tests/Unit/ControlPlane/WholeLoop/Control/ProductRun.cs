@@ -40,7 +40,8 @@ internal sealed class ProductRun : IAsyncDisposable
     {
         (this.situation, World, time) = (situation, new(situation), new(ControlCase.Zero.AddSeconds(situation.Start)));
         (fleet, folder) = (new(World), DataFolder.Open(path, exclusive: false));
-        using var flags = HostSettings.Load(new Dictionary<string, string?> { ["Fleet:Kind"] = "simulated", ["Scoring:HorizonHours"] = "2" });
+        using var flags =
+            HostSettings.Load(new Dictionary<string, string?> { ["Fleet:Kind"] = "simulated", ["Scoring:HorizonHours"] = "2" });
         settings = HostSettings.Read(flags);
         if (!File.Exists(folder.DatabasePath))
         {
@@ -59,7 +60,8 @@ internal sealed class ProductRun : IAsyncDisposable
     {
         _ = folder.Bind(WorldFleet.ClusterId, World.Owners.Length);
         await OpenAsync();
-        Require(await Plane.Get<SettingsStore>().ChangeAsync(now => (now.Values with { Policies = [Policy] }, null), "root", "", null, default));
+        Require(await Plane.Get<SettingsStore>()
+            .ChangeAsync(now => (now.Values with { Policies = [Policy] }, null), "root", "", null, default));
         if (situation.Foresight == Foresight.NoHistory)
         {
             return;
@@ -112,11 +114,19 @@ internal sealed class ProductRun : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Plane.DisposeAsync();
+#if !EARLIER_COMMIT
         DataRegistration.CloseConnections(folder.DatabasePath);
+#endif
         folder.Dispose();
     }
 
-    private static void Require(Outcome outcome) => _ = outcome.Done ? 0 : throw new InvalidOperationException(outcome.Detail);
+    private static void Require(Outcome outcome)
+    {
+        if (!outcome.Done)
+        {
+            throw new InvalidOperationException(outcome.Detail);
+        }
+    }
 
     private async Task OpenAsync()
     {
@@ -138,7 +148,8 @@ internal sealed class ProductRun : IAsyncDisposable
         var pulse = rise.Pulses(situation.Cluster).Single();
         var scope = rise.On == RiseOn.Cluster ? "all" : $"segments {string.Join(',', pulse.Segments.Order())}";
         var factor = Math.Min(1000, 1 + (pulse.Load / pulse.Segments.Sum(segment => situation.Cluster.Usual[segment])));
-        var announced = new EventInput("sale", $"once {ControlCase.Zero:yyyy-MM-dd HH:mm}", Math.Ceiling(rise.Seconds / 60), "UTC", scope, factor);
+        var announced =
+            new EventInput("sale", $"once {ControlCase.Zero:yyyy-MM-dd HH:mm}", Math.Ceiling(rise.Seconds / 60), "UTC", scope, factor);
         Require(await Plane.Get<EventDesk>().AddAsync(announced, "root", default));
     }
 

@@ -34,7 +34,8 @@ internal sealed class WorldFleet : IFleet
 #if !EARLIER_COMMIT
             Stalls = cluster.Bytes.Index().ToDictionary(
                 segment => new SegmentId((ushort)segment.Index),
-                s => new MoveStall("", s.Item / CopyCost.BytesPerKey, CopyCost.ForkMs(cluster.ServerBytes), CopyCost.DeleteMs(s.Item), 15_000)),
+                s => new MoveStall(
+                    "", s.Item / CopyCost.BytesPerKey, CopyCost.ForkMs(cluster.ServerBytes), CopyCost.DeleteMs(s.Item), 15_000)),
 #endif
         };
         ShowMoves();
@@ -44,7 +45,8 @@ internal sealed class WorldFleet : IFleet
 
     public FleetState State { get; private set; }
 
-    public FleetCapabilities Capabilities { get; } = new(true, false) { CountsCommands = false, RetainsCopies = false, HasPrimaries = true };
+    public FleetCapabilities Capabilities { get; } =
+        new(true, false) { CountsCommands = false, RetainsCopies = false, HasPrimaries = true };
 
     private DateTimeOffset Now => ControlCase.Zero.AddSeconds(world.Second);
 
@@ -56,7 +58,8 @@ internal sealed class WorldFleet : IFleet
         return Task.FromResult<IReadOnlyList<FleetAnswer>>([.. requests.Select((_, i) => FleetAnswer.Accept((ulong)(first + i)))]);
     }
 
-    public Task<FleetAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ChangeMoveAsync(
+        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
     public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => throw new NotSupportedException();
@@ -82,7 +85,8 @@ internal sealed class WorldFleet : IFleet
         {
             var node = nodes[own.Key] = Measured(nodes[own.Key], world.Used[own.Key], own.Sum(segment => cluster.Bytes[segment]));
             var gaps = own.Where(segment => double.IsNaN(world.Served[segment])).ToList();
-            var (loads, status) = (own.Except(gaps).Select(LoadOf), new NodeStatus(0, 0, node.Use, 1, default, false, [.. node.Replicas], []));
+            var (loads, status) =
+                (own.Except(gaps).Select(LoadOf), new NodeStatus(0, 0, node.Use, 1, default, false, [.. node.Replicas], []));
             const int Ms = 1000 * ControlWorld.PollSeconds;
             reports.Add(new(ClusterId, node.Id, 1, sequence, Now.ToUnixTimeMilliseconds() - Ms, Ms, [.. loads], [], status)
             {
@@ -104,13 +108,15 @@ internal sealed class WorldFleet : IFleet
     {
         var (requests, bytes) = (RequestsOf(world.Served[segment]), cluster.Bytes[segment]);
         var micros = (long)(requests * SimulatedLoad.MicrosPerRequest(1));
-        return new(new((ushort)segment), 0, 0, (long)(160 * requests), (long)(280 * requests), micros, 0, 0, 0, bytes / CopyCost.BytesPerKey, bytes);
+        return new(new((ushort)segment), 0, 0, (long)(160 * requests), (long)(280 * requests), micros, 0, 0, 0,
+            bytes / CopyCost.BytesPerKey, bytes);
     }
 
     private FleetNode Measured(FleetNode node, (double All, double Keyless) used, long bytes)
     {
         var (slots, before) = (used.All - used.Keyless, node.Account?.Cpu);
-        var cpu = new CpuParts(double.Lerp(before?.Slots ?? slots, slots, Weight), double.Lerp(before?.Keyless ?? 0, used.Keyless, Weight), 0);
+        var cpu =
+            new CpuParts(double.Lerp(before?.Slots ?? slots, slots, Weight), double.Lerp(before?.Keyless ?? 0, used.Keyless, Weight), 0);
         var limits = new LimitSources(LimitSource.Stated, LimitSource.Maxmemory, LimitSource.Assumed);
         return node with
         {

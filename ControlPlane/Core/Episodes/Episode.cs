@@ -1,0 +1,58 @@
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Episodes;
+
+/// <summary>One overload of a shard, or of one resource of a node. Moments are model time; seconds are real by default.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+/// <param name="Resource">Null for CPU.</param>
+internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resource, DateTimeOffset BeganAt)
+{
+    /// <summary>The latest load, as a ratio of a node's capacity or of a shard's threshold.</summary>
+    public double Load { get; init; }
+
+    /// <summary>The segments that rose most at its beginning.</summary>
+    public IReadOnlyList<int> Risen { get; init; } = [];
+
+    /// <summary>The time above the limit, less the time below it, since it began or was last remedied.</summary>
+    public double Seconds { get; init; }
+
+    /// <summary>The <see cref="SlowSeconds"/> of the same time. Only a node's CPU has any.</summary>
+    public double Harm { get; init; }
+
+    /// <summary>The latest harm per second.</summary>
+    public double Rate { get; init; }
+
+    /// <summary>How long it has been measured within its limit; null while it is above.</summary>
+    public double? CalmSeconds { get; init; }
+
+    public DateTimeOffset? EndedAt { get; init; }
+
+    internal bool IsOver => CalmSeconds is null;
+
+    internal bool IsOfNodeCpu => IsNode && Resource is null;
+
+    internal bool HasLasted => Seconds >= LoadWindow.DefaultLasting.TotalSeconds;
+}
+
+/// <summary>The open and the recent episodes, and the remedies that were tried.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList<Remedy> Remedies)
+{
+    public static readonly EpisodeLog Empty = new([], []);
+
+    internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
+
+    /// <summary>What remedies that did not last add to the price of the next one, anywhere in the cluster.</summary>
+    internal double Surcharge => Remedies.Sum(remedy => remedy.Surcharge);
+
+    public Episode? Of(string? subject, NodeResource? resource = null) =>
+        Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);
+
+    /// <summary>Whether an episode has opened, ended or lasted since, or its harm has grown by about a quarter.</summary>
+    public bool HasNewsSince(EpisodeLog before)
+    {
+        static (string, NodeResource?, bool, double) Stage(Episode e) =>
+            (e.Subject, e.Resource, e.HasLasted, Math.Max(-1, Math.Floor(3 * Math.Log2(e.Harm / SlowSeconds.PerPlan))));
+        return !Open.Select(Stage).ToHashSet().SetEquals(before.Open.Select(Stage));
+    }
+}

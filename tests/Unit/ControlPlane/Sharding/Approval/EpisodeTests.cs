@@ -1,0 +1,53 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using ShardConsole.ControlPlane.Core.Episodes;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.ControlPlane.Core.Planning;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
+
+public sealed class EpisodeTests
+{
+    private static readonly EpisodeLog Hot = Overloads.Of(Board(1000), 30);
+
+    [Theory]
+    [InlineData(400, 55, true)]
+    [InlineData(400, 65, false)]
+    [InlineData(double.NaN, 3600, true)]
+    public void Only_a_minute_of_measured_calm_ends_an_episode(double millicores, int seconds, bool isOpen) =>
+        Assert.Equal(isOpen, Overloads.Of(Board(millicores), seconds, Hot).Of("n1") is not null);
+
+    [Theory]
+    [InlineData(600, 400, false)] // The moved keys are still hot.
+    [InlineData(600, 10, true)] // They have cooled.
+    [InlineData(1000, 400, true)] // The load stayed on its server.
+    [InlineData(1000, 600, false)] // The source is still saturated, but more of the demand is served.
+    public void A_remedy_that_does_not_work_raises_the_next_price(double source, double moved, bool isRaised)
+    {
+        var remedy = new Remedy("abcd", ClusterCase.Now, 20, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400);
+
+        var log = Overloads.Of(new ClusterCase().Loaded(source, moved).Board(), 10, Hot with { Remedies = [remedy] });
+
+        Assert.Equal(isRaised, log.Surcharge > 0);
+    }
+
+    [Fact]
+    public async Task Episodes_and_remedies_survive_a_restart()
+    {
+        using var database = new TestDatabase();
+        var remedy = new Remedy("abcd", ClusterCase.Now, 2, ["n1"], Undo(), 1, 400) { IsWorking = false };
+        await new EpisodeStore(database, NullLogger<EpisodeStore>.Instance).UpdateAsync(_ => Hot with { Remedies = [remedy] }, default);
+
+        var restarted = new EpisodeStore(database, NullLogger<EpisodeStore>.Instance);
+        await restarted.UpdateAsync(log => log, default);
+
+        Assert.Equivalent(Hot with { Remedies = [remedy] }, restarted.Log, strict: true);
+        Assert.Equal(30, restarted.Log.Of("n1")!.Harm, 1e-6);
+    }
+
+    private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
+
+    private static ScoreBoard Board(double first) => new ClusterCase { Use = n => new(n == 1 ? first : 0, 0, 0, 0) }.Loaded(1, 1).Board();
+}

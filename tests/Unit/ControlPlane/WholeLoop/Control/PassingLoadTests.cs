@@ -1,0 +1,32 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
+
+/// <summary>Three equal primaries at about half of their CPU.</summary>
+[Trait("Tier", "Slow")]
+public sealed class PassingLoadTests
+{
+    [Theory]
+    [InlineData(1, RiseOn.Key, 1.15, 60, 300)]
+    [InlineData(2, RiseOn.Key, 1.15, 60, 300)]
+    [InlineData(3, RiseOn.Key, 1.15, 35, 420)]
+    [InlineData(4, RiseOn.Server, 0.95, 150, 450)]
+    internal async Task Load_that_wanders_is_not_chased_even_across_a_restart(int seed, RiseOn on, double height, int stay, int seconds)
+    {
+        var drawn = new DrawnCluster(seed % 2);
+        double[] usual = [.. drawn.Owners.Select(server => 450.0 / drawn.SegmentsOf(server).Length)];
+        var cluster = new DrawnCluster(seed % 2) { Capacities = [1000, 1000, 1000], Usual = usual };
+        var folder = Directory.CreateTempSubdirectory("shardconsole-control-");
+        var rise = new Rise(on, height, seconds, seed) { StaySeconds = stay };
+        await using (var run = new ProductRun(new(seed, cluster, Foresight.NoHistory, [rise]), folder.FullName))
+        {
+            await run.PrepareAsync();
+
+            await run.PlayAsync(() => run.World.Second == 100 ? run.RestartAsync() : Task.CompletedTask);
+
+            Assert.InRange((await run.Plane.Get<IPlanDesk>().ListAsync(default)).Count(plan => plan.State == PlanState.Done), 1, 2);
+        }
+
+        folder.Delete(recursive: true);
+    }
+}
