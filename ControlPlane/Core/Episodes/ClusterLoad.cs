@@ -13,6 +13,9 @@ internal sealed record Shift(IReadOnlyDictionary<int, ShardId> Owners, IReadOnly
     public static Shift Of(Plan plan, bool isUndone = false) => new(
         plan.Moves.DistinctBy(m => m.Segment).ToDictionary(m => (int)m.Segment.Value, m => isUndone ? m.From : m.To),
         plan.Transfers.DistinctBy(t => t.Shard).ToDictionary(t => (int)t.Shard.Value, t => isUndone ? t.From : t.To));
+
+    public IEnumerable<int> SegmentsIn(ShardMap map) =>
+        Enumerable.Range(0, map.SegmentCount).Where(s => Owners.ContainsKey(s) || Leaders.ContainsKey(map.Owners[s].Value));
 }
 
 /// <summary>What is measured, without any forecast. Arrays are in the order of the members.</summary>

@@ -16,8 +16,11 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
     /// <summary>The time above the limit, less the time below it, since it began or was last remedied.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The <see cref="SlowSeconds"/> of the same time. Only a node's CPU has any.</summary>
+    /// <summary>The <see cref="SlowSeconds"/> that a plan could answer. They fade while it is calm.</summary>
     public double Harm { get; init; }
+
+    /// <summary>All since it began. Only a node's CPU has any.</summary>
+    public double TotalHarm { get; init; }
 
     /// <summary>The latest harm per second.</summary>
     public double Rate { get; init; }
@@ -31,6 +34,9 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
 
     internal bool IsOfNodeCpu => IsNode && Resource is null;
 
+    /// <summary>It was more than noise around the limit.</summary>
+    internal bool WasFelt => TotalHarm >= SlowSeconds.PerPlan;
+
     internal bool HasLasted => Seconds >= LoadWindow.DefaultLasting.TotalSeconds;
 }
 
@@ -43,7 +49,7 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
 
     /// <summary>What remedies that did not last add to the price of the next one, anywhere in the cluster.</summary>
-    internal double Surcharge => Remedies.Sum(remedy => remedy.Surcharge);
+    internal double Surcharge => Remedies.Sum(remedy => remedy.Surcharge) * Math.Max(1, Remedies.Count(r => r.State == RemedyState.Lapsed));
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>
         Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);
@@ -51,8 +57,8 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
     /// <summary>Whether an episode has opened, ended or lasted since, or its harm has grown by about a quarter.</summary>
     public bool HasNewsSince(EpisodeLog before)
     {
-        static (string, NodeResource?, bool, double) Stage(Episode e) =>
-            (e.Subject, e.Resource, e.HasLasted, Math.Max(-1, Math.Floor(3 * Math.Log2(e.Harm / SlowSeconds.PerPlan))));
-        return !Open.Select(Stage).ToHashSet().SetEquals(before.Open.Select(Stage));
+        static double Stage(Episode episode) => Math.Max(-1, Math.Floor(3 * Math.Log2(episode.Harm / SlowSeconds.PerPlan)));
+        return Open.Count() != before.Open.Count()
+            || Open.Any(e => before.Of(e.Subject, e.Resource) is not { } was || e.HasLasted != was.HasLasted || Stage(e) > Stage(was));
     }
 }

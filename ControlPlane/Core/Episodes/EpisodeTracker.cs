@@ -31,7 +31,7 @@ internal static class EpisodeTracker
         var begun = plans.ExceptBy(log.Remedies.Select(remedy => remedy.Plan), plan => plan.Plan.Hash)
             .Select(plan => RemedyOf(plan, log, load)).OfType<Remedy>().ToList();
         var remedies = log.Remedies.Concat(begun).Where(remedy => now - remedy.StartedAt < Memory || running.Contains(remedy.Plan))
-            .Select(remedy => remedy.HasLasted || running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds));
+            .Select(remedy => running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds));
 
         var answered = begun.SelectMany(remedy => remedy.Nodes).ToHashSet();
         var known = log.Episodes.Where(episode => !(now - episode.EndedAt > Memory))
@@ -47,9 +47,10 @@ internal static class EpisodeTracker
         {
             // A reading covers only its own interval. Before that, the lower of two readings is certain.
             var covered = Math.Min(seconds, load.Newest.Span.TotalSeconds * load.Pace);
-            (episode, seconds) = episode is { EndedAt: null } ? (episode, seconds) : (Begin(episode, reading, load, now), covered);
+            (episode, seconds) = episode is { EndedAt: null } ? (episode, seconds) : (Begin(reading, load, now), covered);
             var age = Math.Max(episode.Seconds + seconds, reading.IsNode ? 0 : SecondsOverThreshold(reading, load));
             var harm = episode.Harm + (covered * reading.Rate) + ((seconds - covered) * Math.Min(episode.Rate, reading.Rate));
+            episode = episode with { TotalHarm = episode.TotalHarm + harm - episode.Harm };
             return episode with { Load = reading.Load, Rate = reading.Rate, Harm = harm, Seconds = age, CalmSeconds = null };
         }
 
@@ -60,16 +61,17 @@ internal static class EpisodeTracker
 
         var calm = episode.CalmSeconds + seconds ?? 0;
         episode = episode with { Load = reading.Load, Rate = 0, Seconds = Math.Max(0, episode.Seconds - seconds), CalmSeconds = calm };
+
+        // The next rise may have another cause.
+        episode = episode with { Harm = episode.Harm * Math.Exp(-2 * seconds / CalmSeconds) };
         return calm >= CalmSeconds ? episode with { EndedAt = now } : episode;
     }
 
-    // Bursts on the same keys add up, although each is too short to pay for a move.
-    private static Episode Begin(Episode? ended, Reading reading, ClusterLoad load, DateTimeOffset now)
+    private static Episode Begin(Reading reading, ClusterLoad load, DateTimeOffset now)
     {
         double Rise(int segment) => load.Measured.Present(segment) - load.Measured.Window?.Earlier[segment] ?? 0;
         int[] risen = [.. reading.Segments.Where(s => Rise(s) > load.Measured.Present(s) / 4).OrderByDescending(Rise).Take(MaxRisen)];
-        var returns = 2 * risen.Intersect(ended?.Risen ?? []).Sum(Rise) > risen.Sum(Rise);
-        return new(reading.Subject, reading.IsNode, reading.Resource, now) { Risen = risen, Harm = returns ? ended!.Harm : 0 };
+        return new(reading.Subject, reading.IsNode, reading.Resource, now) { Risen = risen };
     }
 
     // A shard's load may be older than its threshold, or than its ownership of the segments.
@@ -84,8 +86,17 @@ internal static class EpisodeTracker
         var nodes = load.Members.Zip(load.Under(undo, load.Newest), load.Under(Shift.Of(started.Plan), load.Newest))
             .Where(node => Math.Abs(node.Second - node.Third) > 1e-6).Select(node => node.First.Member.Name).ToList();
         var before = nodes.Select(node => log.Of(node)).Where(episode => episode?.BeganAt <= started.StartedAt).Max(e => e?.Load);
-        var moved = undo.Owners.Keys.Sum(s => Math.Max(started.Before.Present(s), started.Before.Of(LoadRole.Lead, s) ?? 0));
-        return before is null ? null : new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, before.Value, moved);
+        if (before is null)
+        {
+            return null;
+        }
+
+        var (segments, then) = (undo.SegmentsIn(load.Map).ToList(), started.Before);
+        var moved = Math.Max(segments.Sum(then.Present), segments.Sum(segment => then.Of(LoadRole.Lead, segment) ?? 0));
+        return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, before.Value, moved)
+        {
+            UsualMillicores = segments.Sum(segment => float.MaxNumber(0, then.Window?.Earlier[segment] ?? 0)),
+        };
     }
 
     private static IEnumerable<Reading> Readings(ClusterLoad load)

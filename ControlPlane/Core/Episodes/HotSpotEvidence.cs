@@ -15,7 +15,7 @@ internal sealed class HotSpotEvidence(PlanningInput input, EpisodeLog episodes)
     private readonly Evaluation expected = Evaluation.Of(input);
 
     // The forecast may then only repeat that overload, or have misplaced it.
-    private readonly bool followsOverload = episodes.Remedies.Count > 0 || episodes.Episodes.Any(e => e.Harm >= SlowSeconds.PerPlan);
+    private readonly bool followsOverload = episodes.Remedies.Count > 0 || episodes.Episodes.Any(episode => episode.WasFelt);
 
     public IReadOnlyList<Subject> HotSpots => expected.HotSpots(board.Field.StepCount);
 

@@ -1,7 +1,25 @@
+using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Episodes;
+
+/// <remarks>Persisted by name, append-only.</remarks>
+[JsonConverter(typeof(JsonStringEnumConverter<RemedyState>))]
+internal enum RemedyState
+{
+    Running,
+
+    /// <summary>It shows no effect yet, or it moved only bystanders, which pays only if the rise stays on its node.</summary>
+    Unproven,
+
+    /// <summary>It moved the rise, and that is saving harm.</summary>
+    Paying,
+    Lasted,
+
+    /// <summary>The load that it answered went away too soon.</summary>
+    Lapsed,
+}
 
 /// <summary>A plan that ran during an episode, and its measured effect. Amounts are <see cref="SlowSeconds"/>.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>
@@ -13,23 +31,26 @@ internal sealed record Remedy(
     string Plan, DateTimeOffset StartedAt, double Price, IReadOnlyList<string> Nodes, Shift Undo, double Before, double MovedMillicores)
 {
     /// <summary>A remedy has lasted once it has saved this multiple of its price, or has worked for <see cref="LastedSeconds"/>.</summary>
-    private const double Return = 15;
+    private const double Return = 3;
 
     private const double LastedSeconds = 300;
 
-    /// <summary>One large mistake must not leave a saturated node alone for more than about a minute.</summary>
+    /// <summary>One mistake must not leave a saturated node alone for more than about a minute.</summary>
     private const double MaxSurcharge = 300;
 
+    /// <summary>The load of its segments some minutes before it.</summary>
+    public double UsualMillicores { get; init; }
+
+    /// <summary>What it saved by moving the rise.</summary>
     public double Saved { get; init; }
 
     public double WorkedSeconds { get; init; }
 
-    /// <summary>At the latest measurement, its nodes were better off with it.</summary>
-    public bool IsWorking { get; init; } = true;
+    public RemedyState State { get; init; }
 
-    internal bool HasLasted => Saved >= Return * Price || WorkedSeconds >= LastedSeconds;
+    internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed ? MaxSurcharge * (1 - Progress) : 0;
 
-    internal double Surcharge => IsWorking || HasLasted ? 0 : Math.Min(MaxSurcharge, (Return * Price) - Saved);
+    private double Progress => Math.Max(Saved / (Return * (SlowSeconds.PerPlan + Price)), WorkedSeconds / LastedSeconds);
 
     public Remedy After(ClusterLoad load, double seconds)
     {
@@ -37,17 +58,31 @@ internal sealed record Remedy(
             .Select(node =>
                 Math.Max(node.Second, ClusterLoad.Ratio(node.First.Use?.CpuMillicores ?? 0, node.First.Member.Capacity.CpuMillicores)))
             .Aggregate(0.0, Math.Max);
-        if (double.IsNaN(highest))
+        if (double.IsNaN(highest) || State is RemedyState.Lasted or RemedyState.Lapsed)
         {
             return this;
         }
 
         // A saturated node may stay so. The remedy then shows in the demand that its segments could not get served before.
-        var hasEffect = highest < Before - PlanLimits.Margin
-            || load.Newest.Sum(LoadRole.Lead, Undo.Owners.Keys) > (1 + PlanLimits.Far) * MovedMillicores;
-        var gain = load.Under(Undo, load.Newest).Sum(load.HarmAt) - load.Under(Shift.None, load.Newest).Sum(load.HarmAt);
-        return hasEffect && gain > 0
-            ? this with { IsWorking = true, Saved = Saved + (gain * seconds), WorkedSeconds = WorkedSeconds + seconds }
-            : this with { IsWorking = false };
+        var moved = load.Newest.Sum(LoadRole.Lead, Undo.SegmentsIn(load.Map));
+        var hasEffect = highest < Before - PlanLimits.Margin || moved > (1 + PlanLimits.Far) * MovedMillicores;
+        var (without, with) = (load.Under(Undo, load.Newest), load.Under(Shift.None, load.Newest));
+
+        // A later load that happens to profit from it proves nothing.
+        if (!without.Zip(with).Any(node => node.First > Math.Max(node.Second, Math.Min(PlanLimits.Full, Before) - PlanLimits.Far)))
+        {
+            return this with { State = RemedyState.Lapsed };
+        }
+
+        var gain = without.Sum(load.HarmAt) - with.Sum(load.HarmAt);
+        if (!hasEffect || gain < 0)
+        {
+            return this with { State = RemedyState.Unproven };
+        }
+
+        var next = moved > PeakCorrection.Sharp * UsualMillicores && MovedMillicores > (1 + PlanLimits.Far) * UsualMillicores
+            ? this with { State = RemedyState.Paying, WorkedSeconds = WorkedSeconds + seconds, Saved = Saved + (gain * seconds) }
+            : this with { State = RemedyState.Unproven, WorkedSeconds = WorkedSeconds + seconds };
+        return next.Progress >= 1 ? next with { State = RemedyState.Lasted } : next;
     }
 }

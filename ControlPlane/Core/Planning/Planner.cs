@@ -79,7 +79,7 @@ internal static class Planner
         {
             search.Current = before;
             OverloadGoal.Pursue(search, steps);
-            if (input is { AnswersMeasuredLoad: true, ExpectedSeconds: null })
+            if (input.AnswersMeasuredLoad)
             {
                 FewMovesGoal.Pursue(search, steps);
             }

@@ -36,7 +36,7 @@ internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> dat
         saved = log;
     }
 
-    private static (string, bool, bool) Verdict(Remedy remedy) => (remedy.Plan, remedy.IsWorking, remedy.HasLasted);
+    private static (string, RemedyState) Verdict(Remedy remedy) => (remedy.Plan, remedy.State);
 
     private async Task<EpisodeLog> LoadAsync(CancellationToken cancellation)
     {

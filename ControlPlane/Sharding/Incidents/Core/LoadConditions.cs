@@ -75,9 +75,8 @@ internal sealed class LoadConditions(
         }
     }
 
-    private bool Precedes(Episode other, Episode episode) =>
-        other is { IsOfNodeCpu: true, IsOver: false } && !(other.EndedAt < episode.BeganAt)
-        && (other.Harm >= SlowSeconds.PerPlan || episodes.Remedies.Any(r => r.Surcharge > 0 && r.Nodes.Contains(other.Subject)));
+    private static bool Precedes(Episode other, Episode episode) =>
+        other is { WasFelt: true, IsOver: false } && !(other.EndedAt < episode.BeganAt);
 
     private string ProgressOf(string name, FindingResource resource)
     {
@@ -87,7 +86,7 @@ internal sealed class LoadConditions(
         }
 
         return resource == FindingResource.Cpu && episodes.Remedies.LastOrDefault(remedy => remedy.Surcharge > 0) is { } failed
-            ? $"The relief by plan {failed.Plan[..4]} did not last, so the next plan waits until an overload stays on the same keys."
+            ? $"The relief by plan {failed.Plan[..4]} has not lasted, so the next plan waits for longer. Request one to act now."
             : "";
     }
 

@@ -59,15 +59,16 @@ public sealed class ControlStepTests
     [InlineData(770, 300, 250, 0, true)]
     [InlineData(1000, 720, 20, 0, false)]
     [InlineData(1000, 720, 200, 0, true)]
-    [InlineData(1000, 300, 90, 6, false)]
-    [InlineData(1000, 300, 120, 6, true)]
-    public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, double wasted, bool isPlanned)
+    [InlineData(1000, 300, 300, 1, false)]
+    [InlineData(1000, 300, 330, 1, true)]
+    public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, int failures, bool isPlanned)
     {
         var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
             .With(1, [.. Enumerable.Repeat(load / 10, 10)]).With(2, peers).With(3, peers).Plan();
-        var failed = new Remedy("abcd", ClusterCase.Now, wasted, ["n3"], Shift.None, 1, 0) { IsWorking = false };
+        var failed = new Remedy("abcd", ClusterCase.Now, 6, ["n3"], Shift.None, 1, 0) { State = RemedyState.Lapsed };
+        var episodes = Overloads.Of(input.Scores, seconds, new([], [.. Enumerable.Repeat(failed, failures)]));
 
-        var decision = ControlStep.Decide(Facts(input, Policy) with { Episodes = Overloads.Of(input.Scores, seconds, new([], [failed])) });
+        var decision = ControlStep.Decide(Facts(input, Policy) with { Episodes = episodes });
 
         Assert.Equal(isPlanned, decision is PlanDecision.Propose);
     }
@@ -75,12 +76,12 @@ public sealed class ControlStepTests
     [Theory]
     [InlineData(1, true)]
     [InlineData(0.5, false)]
-    public void A_load_that_is_predicted_for_now_gets_a_plan_at_once_but_only_if_it_is_measured(double measured, bool isPlanned)
+    public void After_an_overload_a_load_that_is_predicted_for_now_gets_its_plan_as_soon_as_it_is_measured(double measured, bool isPlanned)
     {
         var input = new ClusterCase { Threshold = 900, MeasuredRatio = measured }.With(1, 280, 280, 280).With(2, 100).Plan();
+        var episodes = Overloads.Of(input.Scores, 5, new([new("n2", true, null, ClusterCase.Now) { TotalHarm = 50 }], []));
 
-        Assert.Equal(
-            isPlanned, ControlStep.Decide(Facts(input, Policy) with { Episodes = Overloads.Of(input.Scores) }) is PlanDecision.Propose);
+        Assert.Equal(isPlanned, ControlStep.Decide(Facts(input, Policy) with { Episodes = episodes }) is PlanDecision.Propose);
     }
 
     [Fact]

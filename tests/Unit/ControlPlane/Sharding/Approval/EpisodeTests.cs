@@ -37,7 +37,7 @@ public sealed class EpisodeTests
     public async Task Episodes_and_remedies_survive_a_restart()
     {
         using var database = new TestDatabase();
-        var remedy = new Remedy("abcd", ClusterCase.Now, 2, ["n1"], Undo(), 1, 400) { IsWorking = false };
+        var remedy = new Remedy("abcd", ClusterCase.Now, 2, ["n1"], Undo(), 1, 400) { State = RemedyState.Lapsed };
         await new EpisodeStore(database, NullLogger<EpisodeStore>.Instance).UpdateAsync(_ => Hot with { Remedies = [remedy] }, default);
 
         var restarted = new EpisodeStore(database, NullLogger<EpisodeStore>.Instance);

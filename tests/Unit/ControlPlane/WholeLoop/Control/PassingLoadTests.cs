@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Load.History;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
@@ -24,7 +25,10 @@ public sealed class PassingLoadTests
 
             await run.PlayAsync(() => run.World.Second == 100 ? run.RestartAsync() : Task.CompletedTask);
 
-            Assert.InRange((await run.Plane.Get<IPlanDesk>().ListAsync(default)).Count(plan => plan.State == PlanState.Done), 1, 2);
+            var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
+                .Select(plan => $"{plan.MadeAt:mm:ss} {plan.Reason}").ToList();
+            var remedies = run.Plane.Get<EpisodeStore>().Log.Remedies.Select(r => $"{r.State} after {r.WorkedSeconds} s");
+            Assert.True(plans.Count is 1 or 2, string.Join('\n', plans.Concat(remedies)));
         }
 
         folder.Delete(recursive: true);
