@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts.Incidents;
