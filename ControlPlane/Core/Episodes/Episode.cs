@@ -49,7 +49,8 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
 
     /// <summary>What remedies that did not last add to the price of the next one, anywhere in the cluster.</summary>
-    internal double Surcharge => Remedies.Sum(remedy => remedy.Surcharge) * Math.Max(1, Remedies.Count(r => r.State == RemedyState.Lapsed));
+    internal double Surcharge =>
+        Remedies.Sum(remedy => remedy.Surcharge) * Math.Max(1, Remedies.Count(r => r is { State: RemedyState.Lapsed, Surcharge: > 0 }));
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>
         Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);

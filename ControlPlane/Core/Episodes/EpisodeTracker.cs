@@ -30,8 +30,9 @@ internal static class EpisodeTracker
         var running = plans.Where(plan => plan.IsRunning).Select(plan => plan.Plan.Hash).ToHashSet();
         var begun = plans.ExceptBy(log.Remedies.Select(remedy => remedy.Plan), plan => plan.Plan.Hash)
             .Select(plan => RemedyOf(plan, log, load)).OfType<Remedy>().ToList();
+        var isCalm = !log.Open.Any(episode => episode is { IsOver: true, WasFelt: true });
         var remedies = log.Remedies.Concat(begun).Where(remedy => now - remedy.StartedAt < Memory || running.Contains(remedy.Plan))
-            .Select(remedy => running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds));
+            .Select(remedy => running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds, isCalm));
 
         var answered = begun.SelectMany(remedy => remedy.Nodes).ToHashSet();
         var known = log.Episodes.Where(episode => !(now - episode.EndedAt > Memory))

@@ -38,6 +38,9 @@ internal sealed record Remedy(
     /// <summary>One mistake must not leave a saturated node alone for more than about a minute.</summary>
     private const double MaxSurcharge = 300;
 
+    /// <summary>After this much calm the passing load is over, and the next overload is a new one.</summary>
+    private const double ForgivenSeconds = 180;
+
     /// <summary>The load of its segments some minutes before it.</summary>
     public double UsualMillicores { get; init; }
 
@@ -48,12 +51,21 @@ internal sealed record Remedy(
 
     public RemedyState State { get; init; }
 
-    internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed ? MaxSurcharge * (1 - Progress) : 0;
+    /// <summary>The time without an overload in the cluster since it lapsed.</summary>
+    public double CalmSeconds { get; init; }
+
+    internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed
+        ? MaxSurcharge * (1 - Progress) * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
 
     private double Progress => Math.Max(Saved / (Return * (SlowSeconds.PerPlan + Price)), WorkedSeconds / LastedSeconds);
 
-    public Remedy After(ClusterLoad load, double seconds)
+    public Remedy After(ClusterLoad load, double seconds, bool isCalm)
     {
+        if (State == RemedyState.Lapsed && isCalm)
+        {
+            return this with { CalmSeconds = Math.Min(ForgivenSeconds, CalmSeconds + seconds) };
+        }
+
         var highest = load.Members.Zip(load.Latest()).Where(node => Nodes.Contains(node.First.Member.Name))
             .Select(node =>
                 Math.Max(node.Second, ClusterLoad.Ratio(node.First.Use?.CpuMillicores ?? 0, node.First.Member.Capacity.CpuMillicores)))

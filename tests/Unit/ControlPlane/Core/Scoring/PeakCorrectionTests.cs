@@ -37,11 +37,11 @@ public sealed class PeakCorrectionTests
     public void A_base_load_above_its_history_is_not_the_onset() => Assert.Equal([500], Means(Board(Measured(45, 30, 50)), 0, 0));
 
     [Fact]
-    public void A_peak_that_has_not_come_hides_no_other_on_its_shard()
+    public void A_peak_that_has_not_come_gives_way_to_a_measured_one_on_its_shard()
     {
         var input = new ClusterCase { Course = (segment, step) => segment == 0 && step < 6 ? 10 : 1 }.With(1, 30, 20).With(2, 50).Input();
 
-        Assert.Equal([500], Means(Scorer.Run(input with { Measured = Measured(30, 200, 50) }, new ScoringOptions()), 0, 0));
+        Assert.Equal([230], Means(Scorer.Run(input with { Measured = Measured(30, 200, 50) }, new ScoringOptions()), 0, 0));
     }
 
     [Theory]

@@ -33,6 +33,20 @@ public sealed class EpisodeTests
         Assert.Equal(isRaised, log.Surcharge > 0);
     }
 
+    [Theory]
+    [InlineData(400, 60, true)]
+    [InlineData(400, 200, false)]
+    [InlineData(1000, 200, true)]
+    [InlineData(double.NaN, 200, true)]
+    public void A_lapsed_remedy_stops_counting_after_minutes_of_measured_calm(double millicores, int seconds, bool isRaised)
+    {
+        var remedy = new Remedy("abcd", ClusterCase.Now, 2, ["n1"], Undo(), 1, 400) { State = RemedyState.Lapsed };
+
+        var log = Overloads.Of(Board(millicores), seconds, Hot with { Remedies = [remedy] });
+
+        Assert.Equal(isRaised, log.Surcharge > 0);
+    }
+
     [Fact]
     public async Task Episodes_and_remedies_survive_a_restart()
     {
