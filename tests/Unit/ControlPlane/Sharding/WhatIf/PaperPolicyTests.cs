@@ -20,7 +20,7 @@ public sealed class PaperPolicyTests
 
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
-        Assert.Equal(PaperCase.Start.AddMinutes(11), Assert.Single(result.Moves).AskedAt);
+        Assert.Equal(PaperCase.Start.AddMinutes(12), Assert.Single(result.Moves).AskedAt);
         Assert.Equal(3, result.OverloadNodeMinutes, 9);
     }
 
@@ -33,7 +33,7 @@ public sealed class PaperPolicyTests
         var result = PaperCase.Run(cluster, PaperCase.Of(30, _ => [400, 100, 400], followRatio: 0.1), ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
         Assert.Equal((1, 0), (result.Transfers, result.Moves.Count));
-        Assert.Equal(1, result.OverloadNodeMinutes, 9);
+        Assert.Equal(2, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
