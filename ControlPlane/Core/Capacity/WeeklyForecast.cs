@@ -1,5 +1,4 @@
 using MathNet.Numerics.Statistics;
-using ShardConsole.ControlPlane.Core.Episodes;
 
 namespace ShardConsole.ControlPlane.Core.Capacity;
 

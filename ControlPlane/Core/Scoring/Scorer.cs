@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;

@@ -4,7 +4,6 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;

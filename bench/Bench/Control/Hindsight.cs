@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 namespace ShardConsole.Bench.Control;

@@ -14,7 +14,7 @@ internal sealed class ProductRuns(string root)
     public async Task<ControlScore> RunAsync(ControlCase situation, bool traces)
     {
         var template = Path.Combine(root, $"{situation.Cluster.Number}-{situation.Foresight}");
-        var path = Path.Combine(root, $"{Guid.NewGuid()}");
+        var path = Path.Combine(root, Path.GetRandomFileName());
         await prepared.GetOrAdd(template, _ => new(() => PrepareAsync(situation, template))).Value;
         foreach (var file in Directory.GetFiles(template, "*", SearchOption.AllDirectories))
         {

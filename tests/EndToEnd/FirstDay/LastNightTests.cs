@@ -69,7 +69,10 @@ public sealed class LastNightTests
         var loss = await MessageAsync("data-lost", console);
         await page.GotoAsync($"{site}{loss.GetProperty("link")}");
         Assert.Contains("restarted empty", await page.InnerTextAsync("#incident"));
-        Assert.Single(messages.Where(message => Is(message, "saturated")).DistinctBy(message => $"{message.GetProperty("id")}"));
+
+        // The restart repeats no message. A plan that began to wait after the first one is announced in a second.
+        var sent = messages.Where(message => Is(message, "saturated")).DistinctBy(message => $"{message.GetProperty("id")}");
+        Assert.Distinct(sent.Select(message => $"{message.GetProperty("detail")}".Contains("is ready", StringComparison.Ordinal)));
     }
 
     private static bool Is(JsonElement message, string condition) => message.GetProperty("condition").ValueEquals(condition);

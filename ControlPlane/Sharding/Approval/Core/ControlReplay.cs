@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Episodes;

@@ -1,6 +1,4 @@
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Episodes;
-using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using static ShardConsole.ControlPlane.Sharding.Approval.Core.HotSpotAction;
 

@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;

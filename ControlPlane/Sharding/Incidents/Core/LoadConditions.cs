@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;

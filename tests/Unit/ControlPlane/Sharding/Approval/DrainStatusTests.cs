@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;

@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Sharding.Scaling.Core;
-
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 internal enum Foresight

@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
-
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 /// <summary>What a run cost. The unit is a slow second: one second of a server with one core, at its full capacity.</summary>

@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
-
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 internal enum RiseOn
