@@ -45,8 +45,15 @@ public sealed class ScheduleAndTablesTests
         Assert.InRange(await rows.CountAsync(), 10, 80);
 
         // Those out of sight come when they are scrolled to.
-        await page.Locator(".scroll.long").EvaluateAsync("e => e.scrollTo(0, e.scrollHeight)");
-        await Assertions.Expect(rows.Last).ToBeInViewportAsync();
+        // The table's height changes as its rows are measured, so one scroll may fall short.
+        await page.WaitForFunctionAsync("""
+            () => {
+              const box = document.querySelector(".scroll.long");
+              const last = [...box.querySelectorAll("table.grid tbody tr[tabindex]")].at(-1)?.getBoundingClientRect();
+              box.scrollTo(0, box.scrollHeight);
+              return last && last.top < box.getBoundingClientRect().bottom && last.bottom > box.getBoundingClientRect().top;
+            }
+            """, null, Patient);
         var last = await rows.Last.Locator("b").First.InnerTextAsync();
 
         // Typed as by hand: each letter is a page of its own, and none may take a later letter away.

@@ -4,6 +4,7 @@ using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
