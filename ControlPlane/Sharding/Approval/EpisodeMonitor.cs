@@ -17,8 +17,9 @@ internal sealed class EpisodeMonitor(EpisodeStore store, PromiseMonitor promises
     {
         var now = clock.GetUtcNow();
         var (since, before) = previous ?? (now, board.Measured);
+        var all = await promises.StartedAsync(board, cancellation);
         var plans =
-            from started in await promises.StartedAsync(board, cancellation)
+            from started in all
             let plan = started.Stored.Plan
             where plan.Kind is Planner.Predictive or Planner.Reactive && !(started.EndedAt < since)
             where started.Actions.Any(action => action.Nodes.Length > 0)
@@ -26,7 +27,11 @@ internal sealed class EpisodeMonitor(EpisodeStore store, PromiseMonitor promises
             select new PlanInEffect(plan, started.StartedAt, price, before, IsRunning: started.EndedAt is null);
         var elapsed = now > since ? clock.ToReal(now - since) : TimeSpan.Zero;
         previous = (now, board.Measured);
-        await store.UpdateAsync(log => EpisodeTracker.Next(log, ClusterLoad.Of(board), now, elapsed, [.. plans]), cancellation);
+
+        // A person who acknowledges a miss wants plans to run again, so it raises no price.
+        var acknowledged = all.Where(one => one.Stored.Findings.Promise?.Promise.ClearedBy is not null).Select(one => one.Stored.Plan.Hash);
+        EpisodeLog Forgive(EpisodeLog log) => log with { Remedies = [.. log.Remedies.ExceptBy(acknowledged, remedy => remedy.Plan)] };
+        await store.UpdateAsync(log => EpisodeTracker.Next(Forgive(log), ClusterLoad.Of(board), now, elapsed, [.. plans]), cancellation);
         return store.Log;
     }
 }

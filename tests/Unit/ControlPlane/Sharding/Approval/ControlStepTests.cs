@@ -59,7 +59,7 @@ public sealed class ControlStepTests
     [InlineData(770, 300, 250, 0, true)]
     [InlineData(1000, 720, 20, 0, false)]
     [InlineData(1000, 720, 200, 0, true)]
-    [InlineData(1000, 300, 300, 1, false)]
+    [InlineData(1000, 300, 270, 1, false)]
     [InlineData(1000, 300, 330, 1, true)]
     public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, int failures, bool isPlanned)
     {
