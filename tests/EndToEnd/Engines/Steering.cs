@@ -71,7 +71,7 @@ internal sealed class Steering : IAsyncDisposable
             new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
             .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
-            .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>()
+            .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>().AddSingleton<EpisodeStore>()
             .AddSingleton<SegmentUseSource>(_ => Task.FromResult(SegmentUse.None))
             .AddSingleton<Func<SettingsValues>>(() => Settings).AddRedisFleet(Options, new FleetOptions());
         _ = Term is null ? null : builder.Services.AddSingleton(Term);

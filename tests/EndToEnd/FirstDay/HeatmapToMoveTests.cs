@@ -15,6 +15,7 @@ public sealed class HeatmapToMoveTests
 {
     private const string HotKey = "feed:7";
     private const int Elements = 3000;
+    private const float DeadEndMs = 60_000;
 
     /// <summary>A pixel row within the darkest cell of the newest column; 0 while no cell is dark.</summary>
     private const string HottestRow = """
@@ -75,15 +76,17 @@ public sealed class HeatmapToMoveTests
         Assert.Equal(Elements, await keys.ListLengthAsync(HotKey));
     }
 
-    // At first the newest column shows the writes that filled the cluster, and the key has no name yet.
+    // At first the newest column shows the writes that filled the cluster, and the key has no name yet. A walk that follows those writes
+    // ends in a shard without a dark cell, or in a segment without a hot slot, so it has to give up and start again.
     private static async Task FindCauseAsync(IPage page)
     {
         await Eventually.TrueAsync("the hottest row leads to the key", async () =>
         {
-            await page.GotoAsync("/heatmap");
+            await page.GotoAsync("/heatmap?range=5m");
             await ClickHottestAsync(page, "Shards");
             await ClickHottestAsync(page, "Segments");
-            return (await page.InnerTextAsync(".segment-drawer .hot-slots tbody tr")).Contains(HotKey, StringComparison.Ordinal);
+            var row = await page.InnerTextAsync(".segment-drawer .hot-slots tbody tr", new() { Timeout = DeadEndMs });
+            return row.Contains(HotKey, StringComparison.Ordinal);
         });
         await Expect(page.Locator(".segment-drawer .cause").First).ToContainTextAsync(HotKey);
         await Expect(page.Locator(".segment-drawer .hot-slots tbody tr").First).ToContainTextAsync(new Regex(@"[23]\d\d\skB"));
@@ -91,8 +94,9 @@ public sealed class HeatmapToMoveTests
 
     private static async Task ClickHottestAsync(IPage page, string rows)
     {
-        await Expect(page.Locator(".heatmap")).ToHaveAttributeAsync("data-rows", rows);
-        var y = await (await page.WaitForFunctionAsync(HottestRow, null, new() { PollingInterval = 500 })).JsonValueAsync<int>();
+        await page.WaitForSelectorAsync($".heatmap[data-rows={rows}]", new() { Timeout = DeadEndMs });
+        var found = await page.WaitForFunctionAsync(HottestRow, null, new() { PollingInterval = 500, Timeout = DeadEndMs });
+        var y = await found.JsonValueAsync<int>();
         var cells = (await page.Locator("canvas.hm-cells").BoundingBoxAsync())!;
         await page.Mouse.ClickAsync(cells.X + cells.Width - 2, cells.Y + y);
     }
