@@ -127,7 +127,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         Loop.Ticked += snapshotSender.Tick;
         Loop.Ticked += snapshotReceiver.Tick;
         Loop.Ticked += _ => services.Load.Work.CountWritePath();
-        Loop.Ticked += new DiskGuard(Loop, services, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
+        Loop.Ticked += new DiskGuard(Loop, services, snapshotReceiver, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
         if (Probe.Attached is not null && !Failpoint.Has("table.corrupt"))
         {
             var audit = new StoreAudit(Loop, services);

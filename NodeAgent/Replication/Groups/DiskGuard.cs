@@ -4,12 +4,12 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>
-/// Keeps leadership off disks that are full, stalled or hung, and from going to a node that has yet to apply what it has stored. It runs
+/// Keeps leadership off disks that are full, stalled or hung, and from going to a node that is still catching up on any shard. It runs
 /// on the Raft loop's thread.
 /// </summary>
 /// <param name="probeDisk">Writes and syncs a few bytes. It is called on the writer's thread.</param>
 /// <param name="warnPeers">Makes each peer call <see cref="PeerDisks.Warn"/>.</param>
-internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action probeDisk, Action warnPeers)
+internal sealed class DiskGuard(RaftLoop loop, ShardServices services, SnapshotReceiver snapshots, Action probeDisk, Action warnPeers)
 {
     private const int WarningPeriodMs = 500;
 
@@ -25,7 +25,7 @@ internal sealed class DiskGuard(RaftLoop loop, ShardServices services, Action pr
         watch.Tick(new DiskWrite(loop.Batches, loop.IsWriting && !writer.IsDiskFull, writer.PendingBytes));
         services.Disk = watch.State;
         var isImpaired = watch.State != DiskState.Healthy || writer.IsDiskFull;
-        if (!isImpaired && loop.Groups.Sum(static group => group.BacklogBytes) <= MaxBacklogBytes)
+        if (!isImpaired && snapshots.CatchUpBytes + loop.Groups.Sum(static group => group.BacklogBytes) <= MaxBacklogBytes)
         {
             return;
         }

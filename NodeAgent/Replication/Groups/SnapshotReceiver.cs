@@ -17,6 +17,9 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Fun
     /// <summary>Snapshots received completely.</summary>
     public long Received { get; private set; }
 
+    /// <summary>What has arrived of the snapshots for replicas that fell behind. A new replica's does not count.</summary>
+    public long CatchUpBytes => incoming.Values.Sum(static transfer => transfer.IsUnderWay && transfer.IsCatchUp ? transfer.Bytes : 0);
+
     /// <summary>
     /// A piece has come. What is here already is answered again, and what lies behind a gap is left to the sender, who repeats it. A piece of a transfer that is not known here
     /// is refused, so that its sender begins anew.
@@ -79,7 +82,7 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Fun
             return true;
         }
 
-        if (large is not null && incoming.ContainsValue(large) && (large.Segments is not null || large.Group.Core.IsInstallingSnapshot))
+        if (large is { IsUnderWay: true } && incoming.ContainsValue(large))
         {
             return false;
         }
@@ -161,11 +164,15 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Fun
 
     private sealed class Incoming(GroupReplica group, NodeId from, ulong id)
     {
-        public GroupReplica Group => group;
+        public GroupReplica Group { get; } = group;
 
         public NodeId From => from;
 
         public ulong Id => id;
+
+        public bool IsCatchUp { get; } = group.Applied > 0;
+
+        public bool IsUnderWay => Segments is not null || Group.Core.IsInstallingSnapshot;
 
         public uint Next { get; set; }
 

@@ -157,6 +157,18 @@ public sealed class SnapshotTransferTests : IDisposable
     }
 
     [Fact]
+    public void A_node_is_catching_up_until_its_snapshot_is_installed_or_dropped()
+    {
+        var receiver = Receiver(options);
+
+        Receive(receiver, 9, [0, 1, 2]);
+        Assert.InRange(receiver.CatchUpBytes, ValueBytes, 2 * ValueBytes);
+
+        receiver.Tick(options.StallMs);
+        Assert.Equal(0, receiver.CatchUpBytes);
+    }
+
+    [Fact]
     public void A_copy_that_is_too_large_for_this_node_is_refused_and_the_operator_hears_what_to_do()
     {
         var log = new SaidLog<PeerHub>();
