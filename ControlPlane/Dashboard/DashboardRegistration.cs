@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.Extensions.FileProviders;
 using MudBlazor;
 using MudBlazor.Services;
@@ -31,6 +32,7 @@ internal static class DashboardRegistration
         services.AddScoped<AuthenticationStateProvider, SessionWatch>();
         services.AddCascadingAuthenticationState();
         services.AddSingleton<HeatmapSource>();
+        services.AddScoped<CircuitHandler, OrderedCircuit>();
         services.AddScoped<DisplayZone>();
         services.AddScoped<LiveState>();
         services.AddScoped<Attention>();
