@@ -11,6 +11,7 @@ internal static class ImportCorrection
 
     private const double PriceTolerance = 1.12;
     private const double VolumeTolerance = 2;
+    private const double ExplainedWithin = 1.3;
 
     /// <summary>A log below this share of its mean is idle. A ratio to almost nothing would inflate its peaks without limit.</summary>
     private const double IdleShare = 0.05;
@@ -43,8 +44,14 @@ internal static class ImportCorrection
         var unbounded = ((stored.Reads * cost.Read) + (stored.Writes * cost.Write)) / 1000 / stored.Cpu;
         var price = unbounded;
 
-        // Fewer requests cost more each, so a price must not take the import away from the measured CPU.
-        if (loadRatio is { } ratio && Distance(ratio) <= VolumeTolerance)
+        // A price that explains the measured load by itself shows that the volume only made up for a wrong one.
+        if (scale.Volume != 1 && loadRatio * scale.Volume is { } whole && Distance(unbounded / scale.Price / whole) <= ExplainedWithin)
+        {
+            (scale, loadRatio) = (scale with { Volume = 1 }, whole);
+        }
+
+        // Fewer requests cost more each, so a price must not take the import away from the measured CPU, nor past it.
+        if (loadRatio is { } ratio && Math.Min(Distance(ratio), Distance(unbounded / scale.Price / ratio)) <= VolumeTolerance)
         {
             price = Math.Clamp(price, scale.Price * Math.Min(1, ratio), scale.Price * Math.Max(1, ratio));
         }

@@ -25,14 +25,11 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly Dictionary<LoadMetric, float[]> rates = [];
     private readonly float[] scanned = [.. Enumerable.Repeat(float.NaN, segments)];
     private readonly float[] latestCpu = [.. Enumerable.Repeat(float.NaN, segments)];
+    private readonly float[] latestWrites = new float[segments];
     private readonly HotKeySketch?[] hotKeys = new HotKeySketch?[segments];
     private readonly SampleRecorder samples = new(options.LiveSeconds);
     private readonly OperationCost cost = new(segments);
-    private readonly Dictionary<NodeId, NodeUse> uses = [];
-    private readonly Dictionary<NodeId, (double Millicores, long At, TimeSpan ValidFor)> latestUses = [];
-    private readonly Dictionary<NodeId, NodeBase> bases = [];
-    private readonly Dictionary<NodeId, Saturation> detectors = [];
-    private readonly Dictionary<NodeId, SaturationMark> nodeMarks = [];
+    private readonly Dictionary<NodeId, LiveNode> nodes = [];
     private readonly SaturationMark[] marks = new SaturationMark[segments];
 
     // Per segment, the weight of its leader's latest report.
@@ -113,11 +110,9 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     /// <param name="capacity">The node's CPU capacity in millicores; 0 if it has no limit.</param>
     public bool DetectSaturation(LoadReport report, double capacity)
     {
-        var attributed = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
-        var reading = new CpuReading(report.BucketUnixMs, report.BucketMs, report.Status.Use.CpuMillicores, attributed);
         lock (gate)
         {
-            return (CollectionsMarshal.GetValueRefOrAddDefault(detectors, report.Node, out _) ??= new Saturation()).Add(reading, capacity);
+            return NodeOf(report).DetectSaturation(report, capacity);
         }
     }
 
@@ -153,7 +148,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            return nodeMarks.GetValueOrDefault(node).IsSet;
+            return nodes.GetValueOrDefault(node)?.IsSaturated == true;
         }
     }
 
@@ -166,7 +161,6 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             var weight = report.Polled?.IsResplit == true ? 1 : 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
             var latestWeight = 1 - Math.Pow(1 - weight, LatestSpeed);
             samples.Add(report, latestWeight, latestCpu, Of(LoadMetric.FollowerCpu));
-            var cpuWeight = CollectionsMarshal.GetValueRefOrAddDefault(nodeMarks, report.Node, out _).Update(isSaturated, report.BucketMs, weight);
             MarkSegments(slice, isSaturated, report.BucketMs, weight);
             foreach (var (metric, values) in slice.Metrics.Where(m => m.Key != UnservedCpu.Metric))
             {
@@ -180,10 +174,9 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             AddRates(latestCpu, slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [], latestWeight, null);
             AddScanned(report, slice, weight);
 
-            AddCost(report);
+            AddCost(report, slice);
             AddLatency(report, weight);
-            AddUse(report, weight, cpuWeight);
-            AddBase(report);
+            NodeOf(report).Add(report, weight, isSaturated);
             foreach (var sample in report.Samples)
             {
                 if (sample.Segment.Value < segments && sample.Key is { Length: > 0 } key)
@@ -235,7 +228,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            return uses.GetValueOrDefault(node);
+            return nodes.GetValueOrDefault(node)?.Use;
         }
     }
 
@@ -244,7 +237,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            return latestUses.TryGetValue(node, out var use) && realTime.GetElapsedTime(use.At) <= use.ValidFor ? use.Millicores : double.NaN;
+            return nodes.GetValueOrDefault(node)?.LatestMillicores ?? double.NaN;
         }
     }
 
@@ -253,7 +246,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            return bases.GetValueOrDefault(node)?.Millicores ?? 0;
+            return nodes.GetValueOrDefault(node)?.BaseMillicores ?? 0;
         }
     }
 
@@ -313,7 +306,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    private void AddCost(LoadReport report)
+    private void AddCost(LoadReport report, LoadSlice slice)
     {
         var (read, written, micros) = (report.Segments.Sum(s => s.Reads), report.Segments.Sum(s => s.Writes), report.Segments.Sum(s => s.CpuMicros));
         if (report.Polled is { } polled)
@@ -325,20 +318,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         total = (total.Requests + read + written, total.CpuMicros + micros);
         cost.Add(report.Segments);
 
-        var writes = Of(LoadMetric.Writes);
-        double followed = 0, spent = 0;
-        foreach (var load in report.Segments)
-        {
-            if (load.FollowerCpuMicros > 0 && writes[load.Segment.Value] > 0)
-            {
-                followed += writes[load.Segment.Value] * report.BucketMs / 1000.0;
-                spent += load.FollowerCpuMicros;
-            }
-        }
-
+        // Over all segments that it follows: those that happen to be written in one report have more writes than usual.
+        AddRates(latestWrites, slice.Metrics.GetValueOrDefault(LoadMetric.Writes) ?? [], 1, null);
+        var followed = slice.Metrics.GetValueOrDefault(LoadMetric.FollowerCpu)?.Keys.Sum(segment => latestWrites[segment]) ?? 0;
         if (followed > 0)
         {
-            cost.AddFollower(followed, spent);
+            cost.AddFollower(followed * report.BucketMs / 1000.0, report.Segments.Sum(load => load.FollowerCpuMicros));
         }
     }
 
@@ -355,32 +340,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    private void AddUse(LoadReport report, double weight, double cpuWeight)
-    {
-        var use = report.Status.Use;
-
-        // Reports of a second are noisy, and are smoothed to about one poll.
-        var (latest, share) = (latestUses.GetValueOrDefault(report.Node).Millicores, Math.Min(1, 2.0 * report.BucketMs / Saturation.WindowMs));
-        latestUses[report.Node] = (
-            uses.ContainsKey(report.Node) ? double.Lerp(latest, use.CpuMillicores, share) : use.CpuMillicores, realTime.GetTimestamp(),
-            TimeSpan.FromMilliseconds(3 * Math.Max(report.BucketMs, Saturation.WindowMs)));
-        uses[report.Node] = !uses.TryGetValue(report.Node, out var mean) ? use : new NodeUse(
-            mean.CpuMillicores + (cpuWeight * (use.CpuMillicores - mean.CpuMillicores)),
-            use.MemoryBytes,
-            mean.DiskBytesPerSecond + (weight * (use.DiskBytesPerSecond - mean.DiskBytesPerSecond)),
-            mean.NetworkBytesPerSecond + (weight * (use.NetworkBytesPerSecond - mean.NetworkBytesPerSecond)));
-    }
-
-    private void AddBase(LoadReport report)
-    {
-        if (!bases.TryGetValue(report.Node, out var usual))
-        {
-            usual = bases[report.Node] = new NodeBase();
-        }
-
-        var attributed = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
-        usual.Add(report.Sequence * report.BucketMs, report.BucketMs, report.Status.Use.CpuMillicores - attributed);
-    }
+    private LiveNode NodeOf(LoadReport report) => CollectionsMarshal.GetValueRefOrAddDefault(nodes, report.Node, out _) ??= new(realTime);
 
     private void AddLatency(LoadReport report, double weight)
     {

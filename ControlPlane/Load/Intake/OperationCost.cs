@@ -23,11 +23,8 @@ internal sealed class OperationCost(int segments)
 
     private const double Measured = 50 * Prior;
 
-    /// <summary>
-    /// How much of what was seen is kept with each report: half is forgotten after about 140. A node that has just started runs code that is not optimised yet, at several
-    /// times the cost: that must not price a history for ever.
-    /// </summary>
-    private const double Keep = 0.995;
+    /// <summary>With it, a thousand followed writes weigh as much as the default.</summary>
+    private const double FollowerWeight = Prior / 1000;
 
     private const double RecentKeep = 0.97;
     private const double CostlyMicros = 200;
@@ -46,14 +43,13 @@ internal sealed class OperationCost(int segments)
     private readonly CostModel model = new(segments);
     private readonly float[] unsaturated = [.. Enumerable.Repeat(float.NaN, segments)];
 
-    // Decayed sums, in which each report is weighted by its requests.
-    private double reads, writes, kib, cpu;
+    // Each report is weighted by its requests.
+    private readonly CostWindow led = new(), followed = new();
     private bool isMixed;
     private (double Requests, double Cpu) recent;
-    private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
     /// <summary>Whether recent requests outweigh the defaults by far. On an idle cluster the costs drift back to the defaults.</summary>
-    public bool IsMeasured => reads + writes + Prior >= Measured;
+    public bool IsMeasured => led.Sum() is var (reads, writes, _, _) && reads + writes + Prior >= Measured;
 
     /// <summary>Adds the report of one of our nodes.</summary>
     public void Add(IReadOnlyList<SegmentLoad> loads)
@@ -65,28 +61,25 @@ internal sealed class OperationCost(int segments)
             model.Add(load.Segment.Value, new Operations(load.Reads, load.Writes, Kib(load), load.ScannedKeys), load.CpuMicros);
         }
 
-        Add(new Operations(loads.Sum(l => l.Reads), loads.Sum(l => l.Writes), loads.Sum(Kib)), loads.Sum(l => l.CpuMicros), Keep);
+        Add(new Operations(loads.Sum(l => l.Reads), loads.Sum(l => l.Writes), loads.Sum(Kib)), loads.Sum(l => l.CpuMicros));
     }
 
     /// <summary>Adds commands that are not told apart, so reads and writes both get their mean cost.</summary>
     public void AddMixed(double commands, double cpuMicros)
     {
-        // Polls are rarer than our nodes' reports.
-        Add(new Operations(commands, 0, 0), cpuMicros, Keep * Keep);
+        Add(new Operations(commands, 0, 0), cpuMicros);
         isMixed = true;
     }
 
     /// <summary>Adds what the followers of one moment spent on a number of writes.</summary>
-    public void AddFollower(double count, double cpuMicros)
-    {
-        followWrites = Decay(followWrites, 1000) + count;
-        followCpu = Decay(followCpu, 1000 * DefaultFollow) + cpuMicros;
-    }
+    public void AddFollower(double count, double cpuMicros) => followed.Add(new Operations(0, count, 0), cpuMicros, FollowerWeight);
 
     /// <summary>The costs as they stand, each at least 0.5 µs.</summary>
     public (double Read, double Write, double Follow) Current()
     {
-        var (requests, follow, prices) = (reads + writes, Math.Max(LeastMicros, followCpu / followWrites), model.Common());
+        var ((reads, writes, kib, cpu), followers) = (led.Sum(), followed.Sum());
+        var follow = Math.Max(LeastMicros, (followers.CpuMicros + (Prior * DefaultFollow)) / (followers.Writes + Prior));
+        var (requests, prices) = (reads + writes, model.Common());
         if (requests < 1)
         {
             return (DefaultRead, DefaultWrite, follow);
@@ -118,7 +111,7 @@ internal sealed class OperationCost(int segments)
         unsaturated[segment] / CostModel.PerByte(millicores, bytesPerSecond) is var gain && float.IsFinite(gain)
             ? Math.Clamp(gain, 1, MostBatchingGain) : 1;
 
-    private void Add(Operations done, double cpuMicros, double keep)
+    private void Add(Operations done, double cpuMicros)
     {
         // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
         // One costly report among cheap ones is a stall, and gets no such weight.
@@ -127,15 +120,6 @@ internal sealed class OperationCost(int segments)
         var micros = requests > 0 ? Math.Min(cpuMicros / requests, recent.Cpu / recent.Requests) : 0;
         var boost = Math.Clamp(micros / CostlyMicros, 1, MaxWeight);
         boost *= boost > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
-
-        // Without the bound, seconds of a bulk load would set the price for ten minutes.
-        var weight = Math.Min(boost * boost * requests, 3 * Measured / requests);
-        reads = (keep * reads) + (weight * done.Reads);
-        writes = (keep * writes) + (weight * done.Writes);
-        kib = (keep * kib) + (weight * done.Kib);
-        cpu = (keep * cpu) + (weight * cpuMicros);
+        led.Add(done, cpuMicros, boost * boost * requests);
     }
-
-    // The prior decays like the rest but is never wholly forgotten.
-    private static double Decay(double value, double prior) => (value * Keep) + (prior * (1 - Keep));
 }

@@ -48,6 +48,19 @@ public sealed class ImportCorrectionTests
     }
 
     [Theory]
+    [InlineData(3, 3, 1)]
+    [InlineData(10, 1, 10)]
+    public void A_volume_that_made_up_for_a_low_price_gives_way_to_the_true_price(double volume, double price, double kept)
+    {
+        var scale = ImportCorrection.Reprice(new(1, 1, volume), new(0, 1000, 60, 30), (60, 180, 30), loadRatio: 1);
+        Assert.Equal((price, 1, kept), (scale.Price, scale.FollowerPrice, scale.Volume));
+    }
+
+    [Fact]
+    public void A_price_that_was_far_too_low_rises_only_to_the_measured_load() =>
+        Assert.Equal(2.5, ImportCorrection.Reprice(SourceScale.None, new(1000, 0, 20, 0), (70, 60, 30), loadRatio: 2.5).Price);
+
+    [Theory]
     [InlineData(0, 0, true)]
     [InlineData(1, 1, false)]
     [InlineData(1, 2, true)]

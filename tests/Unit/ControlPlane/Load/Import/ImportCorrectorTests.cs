@@ -154,13 +154,18 @@ public sealed class ImportCorrectorTests : IDisposable
     public void A_bulk_load_does_not_set_the_price_of_later_requests()
     {
         var cost = new OperationCost(1);
-        void Serve(int reports, int reads, int micros) =>
-            Array.ForEach(new int[reports], _ => cost.Add([Reports.Load(0, reads, 0, reads * micros)]));
+        void Serve(int reports, int reads, int writes, int micros) => Array.ForEach(new int[reports], _ =>
+        {
+            cost.Add([Reports.Load(0, reads, writes, (reads + writes) * micros)]);
+            cost.AddFollower(writes, writes * micros);
+        });
 
-        Serve(30, 30_000, 10);
-        Serve(900, 700, 80);
+        Serve(60, 0, 30_000, 10);
+        Serve(210, 600, 100, 80);
 
-        Assert.InRange(cost.Current().Read, 70, 80);
+        var (read, write, follow) = cost.Current();
+        Assert.InRange(((6 * read) + write) / 7, 76, 84);
+        Assert.InRange(follow, 76, 84);
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
 
 namespace ShardConsole.Unit.ControlPlane.Load.Intake;
@@ -44,6 +45,24 @@ public sealed class MixedCostTests
         cost.Add([Reports.Load(0, 200, 0, 200_000)]);
 
         Assert.InRange(cost.Current().Read, 55, 66);
+    }
+
+    [Fact]
+    public void Writes_that_are_thinly_spread_over_the_segments_have_their_true_price_on_followers()
+    {
+        var (live, random) = (new LiveLoad(64, new IntakeOptions(), TimeProvider.System), new Random(1));
+        for (var second = 0; second < 300; second++)
+        {
+            var (at, segment) = (DateTimeOffset.UnixEpoch.AddSeconds(second), 2 * random.Next(32));
+            Array.ForEach(
+                [
+                    Reports.Report(Reports.N1, second, at, Reports.Load(segment, 0, 100, 20_000)),
+                    Reports.Report(Reports.N2, second, at, Reports.Load(segment, 0) with { FollowerCpuMicros = 100 * 80 }),
+                ],
+                report => live.Add(report, ReportSlice.Of(report, OwnedSegments.Of(Reports.Map), at, at.AddSeconds(1), live.Levels)));
+        }
+
+        Assert.InRange(live.Cost.Follow, 75, 80);
     }
 
     [Fact]
