@@ -22,6 +22,9 @@ internal sealed record CpuAccount(
     /// <summary>An entry below this share of the server's CPU is dropped.</summary>
     private const double LeastShare = 0.01;
 
+    /// <summary>A server's first reading may be of its start or of a bulk load, so the mean of this long is its usual load.</summary>
+    private const double LearningSeconds = 120;
+
     /// <summary>The load without a key that will go on. While slots move key by key, all of it may be that tool's.</summary>
     public double LastingKeyless => Keyless.Keys.Any(name => name is "migrate" or "restore-asking" or "cluster|setslot") ? 0
         : Keyless.Where(entry => !CommandLoad.IsUpkeep(entry.Key)).Sum(entry => entry.Value);
@@ -34,6 +37,8 @@ internal sealed record CpuAccount(
 
     /// <inheritdoc cref="ServerAccount.UsualKeyless"/>
     public IReadOnlyDictionary<string, Baseline> UsualKeyless { get; init; } = new Dictionary<string, Baseline>();
+
+    private double AgeSeconds { get; init; }
 
     /// <param name="before">Null at the first interval.</param>
     /// <param name="readSlots">The microseconds of a replica's slots.</param>
@@ -76,9 +81,12 @@ internal sealed record CpuAccount(
     {
         Baseline Next(Baseline? old, double load) => old?.After(load, Parts.Total, seconds, now) ?? new Baseline(load);
 
+        var (slots, age) = (Parts.Slots + Parts.Replication, seconds + (before?.AgeSeconds ?? 0));
+        var usual = Next(before?.UsualSlots, slots);
         return this with
         {
-            UsualSlots = Next(before?.UsualSlots, Parts.Slots + Parts.Replication),
+            AgeSeconds = age,
+            UsualSlots = age is > 0 and < LearningSeconds ? usual with { Usual = double.Lerp(usual.Usual, slots, seconds / age) } : usual,
             UsualKeyless = Keyless.Keys.Union(before?.UsualKeyless.Keys ?? []).Take(2 * MostEntries)
                 .ToDictionary(name => name, name => Next(before?.UsualKeyless.GetValueOrDefault(name), Keyless.GetValueOrDefault(name))),
         };

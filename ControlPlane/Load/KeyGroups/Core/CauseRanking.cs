@@ -24,13 +24,13 @@ internal static class CauseRanking
     {
         // A slot that has only kept pace with all the others is not what changed.
         var pace = PaceOf(node);
-        var causes = node.Causes.Select(c => Judge(c, c.Slot is null ? 1 : pace, OnPeers(c, peers) / node.Millicores)).ToList();
+        var causes = node.Causes.Select(c => Judge(c, FollowsTraffic(c) ? pace : 1, OnPeers(c, peers) / node.Millicores)).ToList();
 
         // When traffic rises on all servers, that part of every slot's load belongs to the even rise.
         if (peers.Select(PaceOf).Order().ElementAtOrDefault((peers.Count - 1) / 2) is > 1 and var common && pace > 1)
         {
-            var inStep = (1 - (1 / common)) * causes.Where(c => c.Slot is not null).Sum(c => c.Share);
-            causes = causes.ConvertAll(c => c.Slot is null ? c : c with { Excess = c.Excess / common })
+            var inStep = (1 - (1 / common)) * causes.Where(FollowsTraffic).Sum(c => c.Share);
+            causes = causes.ConvertAll(c => FollowsTraffic(c) ? c with { Excess = c.Excess / common } : c)
                 .ConvertAll(c => IsEven(c) ? c with { Excess = c.Excess + (ChangeWeight * inStep) } : c);
         }
 
@@ -46,8 +46,10 @@ internal static class CauseRanking
     // A small remainder says nothing about the pace of the named slots.
     private static double PaceOf(NodeCauses node) =>
         node.Causes.FirstOrDefault(IsEven) is { UsualShare: > 0 } spread && HasRisen(spread, 1)
-        && 2 * spread.Share > node.Causes.Where(cause => cause.Slot is not null).Sum(cause => cause.Share)
+        && 2 * spread.Share > node.Causes.Where(FollowsTraffic).Sum(cause => cause.Share)
             ? spread.Share!.Value / spread.UsualShare.Value : 1;
+
+    private static bool FollowsTraffic(HeatCause cause) => cause.Slot is not null || cause.Kind == CauseKind.Replication;
 
     private static bool IsEven(HeatCause cause) => cause.Kind is CauseKind.Spread or CauseKind.Unknown;
 

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Accounts.Core;
 using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 
 namespace ShardConsole.Unit.ControlPlane.Load.KeyGroups;
@@ -79,6 +80,32 @@ public sealed class CauseRankingTests
         var everywhere = Cause(CauseKind.Keyless, 0.6, 0.6);
 
         Assert.Equal(1, Rank([everywhere, Cause(CauseKind.Tenant, 0.4, 0.4, 1)], new NodeCauses(100, [everywhere]))[0].Slot);
+    }
+
+    [Theory]
+    [InlineData(0.43, 0.35, nameof(CauseKind.Spread))]
+    [InlineData(0.1, 0.7, nameof(CauseKind.Replication))]
+    public void Replication_that_keeps_pace_with_a_nodes_own_traffic_is_not_the_cause(double spread, double replication, string first)
+    {
+        var ranked = Rank([
+            Cause(CauseKind.Replication, replication, replication / 2), Cause(CauseKind.HotKey, 0.1, 0, 1),
+            Cause(CauseKind.Spread, spread, spread / 2)]);
+
+        Assert.Equal(first, $"{ranked[0].Kind}");
+    }
+
+    [Fact]
+    public void A_servers_idle_first_seconds_are_not_its_usual_load()
+    {
+        CpuAccount? account = null;
+        for (var second = 0; second < 200; second += 5)
+        {
+            var parts = new CpuParts(second < 15 ? 1 : 100, 10, 0);
+            account = new CpuAccount(parts, new Dictionary<string, double>(), null!, null!).WithBaselines(account, 5, Rise);
+        }
+
+        Assert.Null(account!.UsualSlots.Since);
+        Assert.InRange(account.UsualSlots.Usual, 85, 100);
     }
 
     [Fact]
