@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
 
@@ -80,14 +81,14 @@ internal static class EpisodeTracker
         load.Pace * (load.Measured.Window?.Last(TimeSpan.MaxValue) ?? [])
         .Where(sample => sample.Sum(LoadRole.Lead, shard.Segments) > load.ThresholdMillicores).Sum(sample => sample.Span.TotalSeconds);
 
-    // Null for a plan that runs ahead of any overload.
+    // Null for a plan that runs ahead of any overload, or after it.
     private static Remedy? RemedyOf(PlanInEffect started, EpisodeLog log, ClusterLoad load)
     {
         var undo = Shift.Of(started.Plan, isUndone: true);
         var nodes = load.Members.Zip(load.Under(undo, load.Newest), load.Under(Shift.Of(started.Plan), load.Newest))
             .Where(node => Math.Abs(node.Second - node.Third) > 1e-6).Select(node => node.First.Member.Name).ToList();
         var before = nodes.Select(node => log.Of(node)).Where(episode => episode?.BeganAt <= started.StartedAt).Max(e => e?.Load);
-        if (before is null)
+        if (before is null || before <= load.ComfortZone)
         {
             return null;
         }
@@ -106,7 +107,10 @@ internal static class EpisodeTracker
         foreach (var (node, cpu) in load.Members.Zip(load.Latest()))
         {
             var (name, has, use) = (node.Member.Name, node.Member.Capacity, double.IsNaN(cpu) ? null : node.Use);
-            var rate = node.IsSaturated ? SaturatedRate : Math.Min(SaturatedRate, load.HarmAt(cpu));
+
+            // Requests queue from the moment that a node is full, so harm does not jump at saturation.
+            var saturation = node.IsSaturated ? 1 : (cpu - PlanLimits.Full) / (1 - PlanLimits.Full);
+            var rate = Math.Min(SaturatedRate, double.MaxNumber(load.HarmAt(cpu), saturation * SaturatedRate));
             yield return new(name, true, null, cpu, led[node.Member.Id].SelectMany(load.Owned.Of), rate);
             yield return new(name, true, NodeResource.Memory, node.Evicts ? 0 : ClusterLoad.Ratio(use?.MemoryBytes, has.MemoryBytes), []);
             yield return new(name, true, NodeResource.Disk, ClusterLoad.Ratio(use?.DiskBytesPerSecond, has.DiskBytesPerSecond), []);

@@ -30,9 +30,7 @@ internal enum RemedyState
 internal sealed record Remedy(
     string Plan, DateTimeOffset StartedAt, double Price, IReadOnlyList<string> Nodes, Shift Undo, double Before, double MovedMillicores)
 {
-    /// <summary>A remedy has lasted once it has saved this multiple of its price, or has worked for <see cref="LastedSeconds"/>.</summary>
-    private const double Return = 3;
-
+    /// <summary>A remedy has lasted once it has saved its price, or has worked for this long.</summary>
     private const double LastedSeconds = 300;
 
     /// <summary>One mistake must not leave a saturated node alone for more than about a minute.</summary>
@@ -55,9 +53,11 @@ internal sealed record Remedy(
     public double CalmSeconds { get; init; }
 
     internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed
-        ? MaxSurcharge * (1 - Progress) * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
+        ? MaxSurcharge * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
 
-    private double Progress => Math.Max(Saved / (Return * (SlowSeconds.PerPlan + Price)), WorkedSeconds / LastedSeconds);
+    // One that has saved most of its price was no mistake.
+    private double Shortfall =>
+        Math.Min(Math.Pow(Math.Max(0, 1 - (Saved / (SlowSeconds.PerPlan + Price))), 2), 1 - (WorkedSeconds / LastedSeconds));
 
     public Remedy After(ClusterLoad load, double seconds, bool isCalm)
     {
@@ -95,6 +95,6 @@ internal sealed record Remedy(
         var next = moved > PeakCorrection.Sharp * UsualMillicores && MovedMillicores > (1 + PlanLimits.Far) * UsualMillicores
             ? this with { State = RemedyState.Paying, WorkedSeconds = WorkedSeconds + seconds, Saved = Saved + (gain * seconds) }
             : this with { State = RemedyState.Unproven, WorkedSeconds = WorkedSeconds + seconds };
-        return next.Progress >= 1 ? next with { State = RemedyState.Lasted } : next;
+        return next.Shortfall <= 0 ? next with { State = RemedyState.Lasted } : next;
     }
 }

@@ -16,10 +16,10 @@ internal static class LoadRise
 
     /// <summary>
     /// Demand ÷ served load of a node that a few segments have saturated. The others are throttled along with them, so their fall shows
-    /// how much is not served. Null if too few are left to show it.
+    /// how much is not served. Null if too few are left to show it. The lower estimate counts, since a baseline may hold a past surge.
     /// </summary>
     public static double? DemandFactor(MeasuredLoad measured, int[] segments) =>
-        Baselines(measured).Select(baseline => DemandFactor(measured, baseline, segments)).FirstOrDefault(factor => factor is not null);
+        Baselines(measured).Min(baseline => DemandFactor(measured, baseline, segments));
 
     private static IEnumerable<float[]> Baselines(MeasuredLoad measured)
     {

@@ -1,5 +1,9 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Episodes;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
 using static ShardConsole.ControlPlane.Sharding.Approval.Core.HotSpotAction;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -52,7 +56,8 @@ internal static class HotSpotChecks
             + "disk or a network has to last two minutes",
             (_, evidence, spot) => evidence.IsBrief(spot)),
         new(HotSpotState.Settling, Wait, "a plan is offloading its node, or may be missing its promise there",
-            (facts, evidence, spot) => facts.Restraints.Any(restraint => !restraint.IsMiss && restraint.Node == evidence.NodeOf(spot))),
+            (facts, evidence, spot) => facts.Restraints.Any(restraint => !restraint.IsMiss && restraint.Node == evidence.NodeOf(spot))
+                || (evidence.EpisodeOf(spot) is { IsOfNodeCpu: true } && IsAboutToOffload(facts, evidence.NodeOf(spot)!.Value))),
         new(HotSpotState.Keyless, NoMove, "it would be within its limit with no more keyless work than its peers have",
             (_, evidence, spot) => evidence.IsKeyless(spot)),
         new(HotSpotState.Doubtful, NoMove,
@@ -77,4 +82,9 @@ internal static class HotSpotChecks
                    spot, row.State, row.Action, evidence.ConfidenceOf(spot), evidence.EpisodeOf(spot), evidence.HarmOf(spot)),
         ];
     }
+
+    // A restraint begins with the first move. Until then, the same harm would pay for a second plan.
+    private static bool IsAboutToOffload(PlanFacts facts, NodeId node) => facts.Open.Any(open =>
+        open is { State: PlanState.Approved or PlanState.Running, Plan.Kind: Planner.Predictive or Planner.Reactive }
+        && facts.Input.Now - open.Plan.MadeAt < LoadWindow.DefaultLasting && facts.Input.Offloads(open.Plan, node));
 }

@@ -45,7 +45,7 @@ internal static class SearchScope
     public static bool Offloads(this PlanningInput input, Plan plan, NodeId node)
     {
         var alive = Placement.Alive(input.Scores.Members);
-        return plan.Moves.Any(move => Placement.LeaderOf(input.Scores.Map.Find(move.From)!, alive) == node)
+        return plan.Moves.Any(move => input.Scores.Map.Find(move.From) is { } source && Placement.LeaderOf(source, alive) == node)
             || plan.Transfers.Any(transfer => transfer.From == node);
     }
 }

@@ -53,14 +53,15 @@ public sealed class ControlStepTests
         Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
 
     [Theory]
-    [InlineData(1000, 300, 10, 0, false)]
-    [InlineData(1000, 300, 15, 0, true)]
+    [InlineData(900, 300, 20, 0, false)]
+    [InlineData(900, 300, 35, 0, true)]
+    [InlineData(960, 300, 10, 0, true)]
     [InlineData(770, 300, 150, 0, false)]
     [InlineData(770, 300, 250, 0, true)]
-    [InlineData(1000, 720, 20, 0, false)]
-    [InlineData(1000, 720, 200, 0, true)]
-    [InlineData(1000, 300, 270, 1, false)]
-    [InlineData(1000, 300, 330, 1, true)]
+    [InlineData(1000, 720, 5, 0, false)]
+    [InlineData(1000, 720, 50, 0, true)]
+    [InlineData(1000, 300, 65, 1, false)]
+    [InlineData(1000, 300, 85, 1, true)]
     public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, int failures, bool isPlanned)
     {
         var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
@@ -150,6 +151,20 @@ public sealed class ControlStepTests
 
         Assert.InRange(moves.Length, 1, 8);
         Assert.Contains(moves, move => move.Segment.Value < 2);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5, true)]
+    public void An_overload_pays_for_no_second_plan_while_the_first_is_about_to_start(int minutesOld, bool isPlanned)
+    {
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }.With(1, 500, 500).Plan();
+        var facts = Facts(input, Policy) with { Episodes = Overloads.Of(input.Scores, 30) };
+        var first = ControlStep.Decide(facts).Result.Plan! with { MadeAt = input.Now.AddMinutes(-minutesOld) };
+
+        var decision = ControlStep.Decide(facts with { Open = [new OpenPlan(first.Hash, PlanState.Approved, first)] });
+
+        Assert.Equal(isPlanned, decision is PlanDecision.Propose);
     }
 
     [Theory]

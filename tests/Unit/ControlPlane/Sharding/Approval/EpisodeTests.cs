@@ -47,6 +47,19 @@ public sealed class EpisodeTests
         Assert.Equal(isRaised, log.Surcharge > 0);
     }
 
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(25, false)]
+    public void A_remedy_that_has_saved_its_price_is_not_held_against_the_next(int seconds, bool isRaised)
+    {
+        var remedy = new Remedy("abcd", ClusterCase.Now, 4, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400);
+        var working = Overloads.Of(new ClusterCase().Loaded(600, 400).Board(), seconds, Hot with { Remedies = [remedy] });
+
+        var cooled = Overloads.Of(new ClusterCase().Loaded(600, 10).Board(), 5, working);
+
+        Assert.Equal(isRaised, cooled.Surcharge > 0);
+    }
+
     [Fact]
     public async Task Episodes_and_remedies_survive_a_restart()
     {
@@ -58,7 +71,7 @@ public sealed class EpisodeTests
         await restarted.UpdateAsync(log => log, default);
 
         Assert.Equivalent(Hot with { Remedies = [remedy] }, restarted.Log, strict: true);
-        Assert.Equal(30, restarted.Log.Of("n1")!.Harm, 1e-6);
+        Assert.Equal(120, restarted.Log.Of("n1")!.Harm, 1e-6);
     }
 
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
