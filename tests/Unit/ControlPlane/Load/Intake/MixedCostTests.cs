@@ -57,7 +57,7 @@ public sealed class MixedCostTests
             Array.ForEach(
                 [
                     Reports.Report(Reports.N1, second, at, Reports.Load(segment, 0, 100, 20_000)),
-                    Reports.Report(Reports.N2, second, at, Reports.Load(segment, 0) with { FollowerCpuMicros = 100 * 80 }),
+                    Reports.Report(Reports.N2, second, at, Reports.Load(segment, 0, keys: -1) with { FollowerCpuMicros = 100 * 80 }),
                 ],
                 report => live.Add(report, ReportSlice.Of(report, OwnedSegments.Of(Reports.Map), at, at.AddSeconds(1), live.Levels)));
         }
