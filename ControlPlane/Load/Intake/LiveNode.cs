@@ -1,6 +1,4 @@
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Scoring;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Load.Intake;
