@@ -145,7 +145,8 @@ public sealed class CauseTests
         Assert.Equal(LoadSplit.Sample, scene.Steering.Explain(scene.Cluster.A).Split);
     }
 
-    [Fact]
+    // Alone, because a starved machine withholds more CPU than the quota does.
+    [Fact(DisableParallelization = true)]
     public async Task A_server_that_is_held_like_one_under_a_quota_is_limited_there_even_after_a_restart()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);
@@ -158,7 +159,6 @@ public sealed class CauseTests
         {
             using var throttle = new Throttle(server, millicores: 40);
 
-            // While the machine withholds more than the quota does, there is rightly no limit to find.
             var state = steering.State;
             await Eventually.TrueAsync("the limit is found", () => Task.FromResult(IsLimited(state = steering.State)));
 
