@@ -45,9 +45,9 @@ internal static class Payback
 
         var saved = load.Members.Select(member => member.Member.Name).Index().Where(node => harms.ContainsKey(node.Item))
             .Sum(node => harms[node.Item] * Math.Min(Avoided(node.Index, Samples(node.Item)), Avoided(node.Index, [load.Newest])));
-        var others = load.Members.Zip(load.Latest()).Where(node => node.First.TakesLoad && double.IsFinite(node.Second))
-            .Select(node => Math.Min(1, node.Second)).Order().SkipLast(1).DefaultIfEmpty().Average();
+        var others = load.Members.Where(node => node is { Alive: true, TakesLoad: true })
+            .Select(node => Math.Min(1, Math.Sqrt(log.Of(node.Member.Name)?.Rate ?? 0))).Order().SkipLast(1).DefaultIfEmpty().Average();
         return saved >= SlowSeconds.PerPlan + (EarnedShare * SlowSeconds.Of(plan, input.Stalls, options))
-            + (Math.Sqrt(Math.Min(1, load.HarmAt(others))) * SlowSeconds.InFullCluster) + log.Surcharge;
+            + (others * SlowSeconds.InFullCluster) + log.Surcharge;
     }
 }
