@@ -157,7 +157,7 @@ public sealed class SnapshotTransferTests : IDisposable
     }
 
     [Fact]
-    public void A_node_is_catching_up_until_its_snapshot_is_installed_or_dropped()
+    public void A_snapshot_counts_as_a_backlog_until_it_is_dropped()
     {
         var receiver = Receiver(options);
 
