@@ -53,7 +53,9 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
         stalls = new StallWatch(Loop, options.TickMs, () => Broadcast(PeerFrameKind.Stalled));
         opener = new GroupOpener(store, Loop, services, store.Identity.Node);
-        snapshotSender = new SnapshotSender(hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+        snapshotSender = new SnapshotSender(
+            hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
+            () => knowledge.State?.Limits.NodeBytesPerSecond ?? 0);
         var snapshots = new SnapshotOptions();
         snapshots.MaxStagedBytes = Math.Max(snapshots.MaxStagedBytes, options.Capacity.MemoryBytes / 2);
         snapshotReceiver = new SnapshotReceiver(hub, snapshots, group => new(group, store, Loop.Write, load.Work), () => Loop.Now);
@@ -272,13 +274,15 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
     private void OnSnapshotPiece(NodeId from, ReadOnlySpan<byte> body)
     {
-        var copy = body.ToArray();
+        var copy = RentedBytes.CopyOf(body);
         Loop.Post(() =>
         {
-            if (SnapshotPieceCodec.TryRead(copy, out var piece) && Loop.Find(piece.Group) is { } replica)
+            if (SnapshotPieceCodec.TryRead(copy.Written.Span, out var piece) && Loop.Find(piece.Group) is { } replica)
             {
                 snapshotReceiver.Receive(from, replica, piece);
             }
+
+            copy.Return();
         });
     }
 

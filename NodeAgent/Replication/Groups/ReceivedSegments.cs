@@ -15,7 +15,9 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 internal sealed class ReceivedSegments(GroupId group, NodeStore store, Action<StoreStep> write, WorkLog work)
 {
     private readonly Dictionary<SegmentId, Segment> segments = [];
-    private readonly List<ReadOnlyMemory<byte>> chunks = [];
+
+    // Pooled, because the garbage of a gigabyte of chunks would add a quarter of that to the process.
+    private readonly List<RentedBytes> chunks = [];
     private Segment? current;
 
     // Only the writer's thread uses this.
@@ -36,14 +38,15 @@ internal sealed class ReceivedSegments(GroupId group, NodeStore store, Action<St
     }
 
     /// <summary>Adds a chunk to the current segment. Returns false if there is none.</summary>
-    public bool TryAdd(ReadOnlyMemory<byte> chunk)
+    public bool TryAdd(ReadOnlySpan<byte> content)
     {
         if (current is not { Writer: var writer })
         {
             return false;
         }
 
-        chunks.Add(chunk);
+        chunks.Add(RentedBytes.CopyOf(content));
+        var chunk = chunks[^1].Written;
         write(new StoreStep(chunk.Length, batch => writer.Stage(batch, chunk), () => { }));
         return true;
     }
@@ -62,13 +65,14 @@ internal sealed class ReceivedSegments(GroupId group, NodeStore store, Action<St
         for (var i = 0; i < chunks.Count; i++)
         {
             var expected = i == chunks.Count - 1 ? ChunkOutcome.Complete : ChunkOutcome.Taken;
-            if (decoder.Feed(chunks[i].Span, current.Table) != expected)
+            if (decoder.Feed(chunks[i].Written.Span, current.Table) != expected)
             {
                 return false;
             }
         }
 
         current = null;
+        chunks.ForEach(chunk => WhenStored(chunk.Return));
         chunks.Clear();
         return true;
     }

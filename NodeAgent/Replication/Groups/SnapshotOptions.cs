@@ -17,6 +17,9 @@ internal sealed class SnapshotOptions
     /// <summary>Transfers that one node sends at once; more wait for Raft's next try.</summary>
     public int MaxTransfers { get; set; } = Probe.Threshold(4, least: 1);
 
+    /// <summary>A node sends snapshots at this rate even if migrations are limited to less, because they restore redundancy.</summary>
+    public long LeastBytesPerSecond { get; set; } = 32_000_000;
+
     /// <summary>A receiver takes snapshots of more bytes than this one at a time.</summary>
     public long SmallBytes { get; set; } = 4 << 20;
 

@@ -93,8 +93,9 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Fun
 
     private void Take(Incoming transfer, ReceivedSegments segments, in SnapshotPiece piece)
     {
-        var (content, number, isLast) = (piece.Content.ToArray(), piece.Number, piece.Kind == SnapshotPieceKind.End);
-        transfer.Bytes += content.Length;
+        var (number, isLast) = (piece.Number, piece.Kind == SnapshotPieceKind.End);
+        var content = piece.Kind == SnapshotPieceKind.Chunk ? [] : piece.Content.ToArray();
+        transfer.Bytes += piece.Content.Length;
         if (transfer.Bytes > options.MaxStagedBytes)
         {
             hub.Complain($"The snapshot of {transfer.Group.Id} from {transfer.From} exceeds this node's limit of {options.MaxStagedBytes} bytes, so the local replica cannot catch up. Move segments off that shard, or give this node more memory.");
@@ -105,7 +106,7 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options, Fun
         var isValid = piece.Kind switch
         {
             SnapshotPieceKind.Segment => segments.TryBegin(piece.Segment, piece.AppliedIndex, content),
-            SnapshotPieceKind.Chunk => segments.TryAdd(content),
+            SnapshotPieceKind.Chunk => segments.TryAdd(piece.Content),
             _ => isLast && segments.TryEndSegment(),
         };
         if (!isValid)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
@@ -8,10 +9,12 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
-/// <summary>Sends the data of snapshots, segment by segment, as fast as the receivers answer. All on the raft loop's thread.</summary>
-internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<ulong> newTransferId)
+/// <summary>Sends the data of snapshots, segment by segment, at a limited rate. All on the raft loop's thread.</summary>
+/// <param name="copyLimit">The operator's limit for a node's migrations, in bytes a second.</param>
+internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<ulong> newTransferId, Func<long> copyLimit)
 {
     private readonly Dictionary<ulong, Transfer> transfers = [];
+    private readonly CopyBudget budget = new(options.LeastBytesPerSecond, 0);
 
     /// <summary>Snapshots sent completely.</summary>
     public long Sent { get; private set; }
@@ -31,9 +34,12 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
             return;
         }
 
-        var transfer = new Transfer(newTransferId(), group, request, group.SnapshotParts().GetEnumerator(), group.SnapshotRecord, new SnapshotWindow(options, now));
+        var transfer = new Transfer(newTransferId(), group, request, group.SnapshotParts().GetEnumerator(), group.SnapshotRecord, new SnapshotWindow(options, now))
+        {
+            Pace = new SnapshotPace(budget, group.Log.Bytes),
+        };
         transfers.Add(transfer.Id, transfer);
-        Pump(transfer);
+        Pump(transfer, now);
     }
 
     /// <summary>A receiver's answer.</summary>
@@ -58,13 +64,19 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
             return;
         }
 
-        Pump(transfer);
+        Pump(transfer, now);
     }
 
     /// <summary>Repeats what may be lost; gives up what does not move, or whose group no longer leads.</summary>
     public void Tick(long now)
     {
-        foreach (var transfer in transfers.Values.ToList())
+        if (transfers.Count == 0)
+        {
+            return;
+        }
+
+        budget.BytesPerSecond = Math.Max(options.LeastBytesPerSecond, copyLimit());
+        foreach (var transfer in transfers.Values.OrderBy(static t => t.Pace.SentBytes).ToList())
         {
             if (transfer.Window.IsStalled(now) || transfer.Group.Core.Term != transfer.Request.Term || transfer.Group.Core.Role != RaftRole.Leader)
             {
@@ -78,11 +90,8 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
                 Send(transfer, piece);
             }
 
-            if (again.Count > 0)
-            {
-                Probe.Hit(RarePath.SnapshotPiecesRepeated);
-                hub.Flush(new NodeId(transfer.Request.To), PeerLane.Data);
-            }
+            Probe.HitIf(again.Count > 0, RarePath.SnapshotPiecesRepeated);
+            Pump(transfer, now);
         }
     }
 
@@ -103,13 +112,14 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
         transfer.Group.Core.ReportSnapshot(transfer.Request.To, succeeded);
     }
 
-    private void Pump(Transfer transfer)
+    private void Pump(Transfer transfer, long now)
     {
-        while (transfer.Window.HasRoom && !transfer.AllSent)
+        while (transfer.Window.HasRoom && !transfer.AllSent && transfer.Pace.MaySend(now, transfer.Group.Log.Bytes))
         {
             if (transfer.Chunks.TryDequeue(out var chunk))
             {
                 Send(transfer, transfer.Window.Add(SnapshotPieceKind.Chunk, default, 0, chunk));
+                transfer.Pace.Sent(chunk.Length);
             }
             else if (transfer.Parts.MoveNext())
             {
@@ -166,6 +176,8 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
         public Queue<ReadOnlyMemory<byte>> Chunks { get; } = new();
 
         public SnapshotWindow Window => window;
+
+        public required SnapshotPace Pace { get; init; }
 
         public bool AllSent { get; set; }
     }

@@ -15,6 +15,13 @@ internal sealed class RentedBytes(int capacity) : IBufferWriter<byte>
     /// <summary>What was written. Not to be read after <see cref="Return"/>.</summary>
     public ReadOnlyMemory<byte> Written => bytes.AsMemory(0, used);
 
+    public static RentedBytes CopyOf(ReadOnlySpan<byte> content)
+    {
+        var copy = new RentedBytes(content.Length);
+        copy.Write(content);
+        return copy;
+    }
+
     /// <inheritdoc/>
     public void Advance(int count) => used += count;
 

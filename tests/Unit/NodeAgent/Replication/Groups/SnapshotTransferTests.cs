@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Time.Testing;
+using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -182,6 +183,25 @@ public sealed class SnapshotTransferTests : IDisposable
 
         Assert.Equal(0, receiver.Received);
         Assert.Contains("limit of 1000 bytes", Assert.Single(log.Sentences), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, 320)]
+    [InlineData(20, 1118)]
+    public void A_snapshot_keeps_to_its_rate_but_outruns_the_writes_to_its_shard(int writtenMbPerSecond, int mbInTenSeconds)
+    {
+        const int Mb = 1_000_000;
+        var pace = new SnapshotPace(new CopyBudget(32 * Mb, 0), 0);
+        for (var now = 0; now <= 10_000; now += 50)
+        {
+            // The log is truncated once.
+            while (pace.MaySend(now, now % 6000 * 1000L * writtenMbPerSecond))
+            {
+                pace.Sent(Mb);
+            }
+        }
+
+        Assert.InRange(pace.SentBytes / Mb, mbInTenSeconds - 5, mbInTenSeconds + 5);
     }
 
     private SnapshotReceiver Receiver(SnapshotOptions limits, PeerHub? peers = null) =>
