@@ -77,6 +77,10 @@ internal static class CpuAttribution
         : tally.Segments.Any(s => s.Commands + s.FollowedEntries + s.ScannedKeys > 0) ? idle
         : Math.Min(process, idle + options.IdleRiseMillicores);
 
+    /// <summary>What the commands have certainly cost. Their recorded time is capped, because it includes waits for the processor.</summary>
+    public static double LeastServingMicros(IEnumerable<SegmentTally> segments, CpuAttributionOptions options) =>
+        segments.Sum(segment => Math.Min(segment.CpuMicros, 2 * LeaderOverhead(segment, options)));
+
     // The most time a piece of work may have taken so that all together took no more than was left: what is below it keeps its own.
     private static double Longest(IReadOnlyList<SegmentTally> segments, double left)
     {

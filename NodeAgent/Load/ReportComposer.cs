@@ -38,7 +38,8 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
 
         // A microsecond in a millisecond is a thousandth of a core.
         var isQuiet = input.Keyless.Sum(work => work.Micros) <= QuietShare * processMicros;
-        var idle = CpuAttribution.Idle(idleMillicores, input.Tally, processMicros / input.LengthMs, options.Attribution);
+        var spare = Math.Max(0, processMicros - CpuAttribution.LeastServingMicros(input.Tally.Segments, options.Attribution));
+        var idle = CpuAttribution.Idle(idleMillicores, input.Tally, spare / input.LengthMs, options.Attribution);
         idleMillicores = isQuiet ? idle : Math.Min(idle, idleMillicores);
 
         // Work without a key competes for the process's CPU as one more segment would.

@@ -193,7 +193,7 @@ internal sealed class LoadIntake(
         lock (gate)
         {
             var offset = offsets[report.Node] = ClockOffset.Of(offsets.GetValueOrDefault(report.Node), report.SentUnixMs, now);
-            return offset == 0 ? report : report with { BucketUnixMs = report.BucketUnixMs + offset };
+            return offset == 0 ? report : report with { BucketUnixMs = report.BucketUnixMs + offset, SentUnixMs = report.SentUnixMs + offset };
         }
     }
 

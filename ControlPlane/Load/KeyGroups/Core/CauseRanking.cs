@@ -46,7 +46,7 @@ internal static class CauseRanking
     // A small remainder says nothing about the pace of the named slots.
     private static double PaceOf(NodeCauses node) =>
         node.Causes.FirstOrDefault(IsEven) is { UsualShare: > 0 } spread && HasRisen(spread, 1)
-        && 2 * spread.Share > node.Causes.Where(FollowsTraffic).Sum(cause => cause.Share)
+        && node.Causes.Where(FollowsTraffic).GroupBy(c => c.Slot is null).All(part => 2 * spread.Share > part.Sum(c => c.Share))
             ? spread.Share!.Value / spread.UsualShare.Value : 1;
 
     private static bool FollowsTraffic(HeatCause cause) => cause.Slot is not null || cause.Kind == CauseKind.Replication;

@@ -7,13 +7,16 @@ namespace ShardConsole.ControlPlane.Load.KeyGroups.Core;
 /// <summary>Merges our nodes' reports into what a poll of a primary gives, with segments for slots. Not safe for concurrent use.</summary>
 internal sealed class ReportIntervals
 {
+    /// <summary>An older report is from a backlog. That begins with a node's start or an outage, and so gives a wrong baseline.</summary>
+    private const int MaxAgeMs = 10_000;
+
     private readonly Dictionary<NodeId, List<LoadReport>> pending = [];
 
     /// <summary>Returns the merged report if this one ends an interval.</summary>
     public LoadReport? Add(LoadReport report, ShardMap map)
     {
         var reports = pending[report.Node] = [.. pending.GetValueOrDefault(report.Node, []).TakeLast(LoadReport.PerInterval - 1), report];
-        if (!report.EndsInterval())
+        if (!report.EndsInterval() || report.SentUnixMs - report.BucketUnixMs - report.BucketMs > MaxAgeMs)
         {
             return null;
         }

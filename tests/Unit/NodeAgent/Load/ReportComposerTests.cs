@@ -121,6 +121,17 @@ public sealed class ReportComposerTests
         Assert.Equal(0, OperatingSystemUse.ParseDisk("nonsense\nread_bytes: x\n"));
     }
 
+    [Fact]
+    public void A_light_load_that_never_pauses_is_not_taken_for_idle_work()
+    {
+        var composer = new ReportComposer(new LoadOptions(), boot: 1);
+        var input = Input([new SegmentTally(new SegmentId(4), 500, 0, 0, 0, 6000, 0, 0, 0, 0)], []) with { After = new(15_000, 0, 0, 0) };
+
+        var charged = Enumerable.Range(0, 30).Select(_ => composer.Close(input).Segments[0].CpuMicros).ToList();
+
+        Assert.InRange(charged[^1], 5900, 6000);
+    }
+
     private static BucketInput Input(IReadOnlyList<SegmentTally> segments, IReadOnlyList<SegmentHolding> holdings) =>
         new(5_000, 1_000, new BucketTally(segments, 5, 6), new ProcessTotals(0, 0, 0, 0), new ProcessTotals(0, 0, 0, 0), holdings, []);
 }

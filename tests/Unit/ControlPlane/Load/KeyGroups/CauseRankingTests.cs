@@ -122,6 +122,14 @@ public sealed class CauseRankingTests
             HeatText.MainCause(new ServerExplanation("a:1", 1, new(100, 0, 0, 0), ranked, []), withRemedy: true));
     }
 
+    [Fact]
+    public void Doubled_traffic_is_the_cause_on_a_node_that_mostly_follows()
+    {
+        HeatCause[] doubled = [Cause(CauseKind.Replication, 0.46, 0.23), Cause(CauseKind.Spread, 0.28, 0.14)];
+
+        Assert.Equal(CauseKind.Spread, Rank([.. doubled, Cause(CauseKind.HotKey, 0.17, 0.08, 1)], new NodeCauses(100, doubled))[0].Kind);
+    }
+
     private static List<HeatCause> Rank(HeatCause[] causes, params NodeCauses[] peers) => CauseRanking.Of(new(100, causes), peers);
 
     private static HeatCause Cause(CauseKind kind, double share, double usual, int? slot = null) =>

@@ -41,6 +41,17 @@ public sealed class SlotMeansTests
         Assert.Equal(began.AddSeconds(1), second.Relative!.Value.Since);
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(40, false)]
+    public void A_nodes_backlog_of_reports_sets_no_baseline(int ageSeconds, bool isTaken)
+    {
+        var report = Reports.Report(Reports.N1, LoadReport.PerInterval, TestClock.Start);
+        report = report with { SentUnixMs = report.BucketUnixMs + (1000 * ageSeconds) };
+
+        Assert.Equal(isTaken, new ReportIntervals().Add(report, Reports.State().Map) is not null);
+    }
+
     private void Serve(SlotMeans primary, int seconds, double level, bool isResplit = false)
     {
         for (var end = now.AddSeconds(seconds); now < end; now = now.AddSeconds(5))
