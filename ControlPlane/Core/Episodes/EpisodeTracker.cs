@@ -95,9 +95,13 @@ internal static class EpisodeTracker
 
         var (segments, then) = (undo.SegmentsIn(load.Map).ToList(), started.Before);
         var moved = Math.Max(segments.Sum(then.Present), segments.Sum(segment => then.Of(LoadRole.Lead, segment) ?? 0));
+
+        // Weighted by load, so that the bystanders of a leader transfer do not hide its hot keys.
+        double Weighted(Func<int, double> other) => segments.Sum(segment => then.Present(segment) * other(segment));
+        var usualShare = Weighted(s => float.MaxNumber(0, then.Window?.Earlier[s] ?? 0)) / Math.Max(1e-9, Weighted(then.Present));
         return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, before.Value, moved)
         {
-            UsualMillicores = segments.Sum(segment => float.MaxNumber(0, then.Window?.Earlier[segment] ?? 0)),
+            UsualMillicores = usualShare * segments.Sum(then.Present),
         };
     }
 

@@ -39,7 +39,7 @@ internal sealed record Remedy(
     /// <summary>After this much calm the passing load is over, and the next overload is a new one.</summary>
     private const double ForgivenSeconds = 180;
 
-    /// <summary>The load of its segments some minutes before it.</summary>
+    /// <summary>The part of their load that is no rise over the last minutes.</summary>
     public double UsualMillicores { get; init; }
 
     /// <summary>What it saved by moving the rise.</summary>
@@ -92,7 +92,7 @@ internal sealed record Remedy(
             return this with { State = RemedyState.Unproven };
         }
 
-        var next = moved > PeakCorrection.Sharp * UsualMillicores && MovedMillicores > (1 + PlanLimits.Far) * UsualMillicores
+        var next = moved > OverdueLoad.Sharp * UsualMillicores && MovedMillicores > (1 + PlanLimits.Far) * UsualMillicores
             ? this with { State = RemedyState.Paying, WorkedSeconds = WorkedSeconds + seconds, Saved = Saved + (gain * seconds) }
             : this with { State = RemedyState.Unproven, WorkedSeconds = WorkedSeconds + seconds };
         return next.Shortfall <= 0 ? next with { State = RemedyState.Lasted } : next;

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -38,22 +37,7 @@ internal sealed class DemandEstimator
     }
 
     /// <summary>What charts show and plans are sized for. It follows a measurement at once.</summary>
-    public Outlook Expected()
-    {
-        var measured = AddUnservedDemand();
-        if (gap is not null)
-        {
-            return AddResources(Extrapolate(measured));
-        }
-
-        var outlook = ReadForecast();
-        ForgetEndedLoad(outlook.Field, measured);
-        var peaks = PeakCorrection.Apply(outlook.Field, input with { Measured = measured }, owned, noiseMillicores);
-        RemoveAssumedDemand(outlook.Field, segment => !measured.IsSaturated(segment));
-        DropOverduePeaks(outlook.Field, measured, peaks.Peaking);
-        var raised = RaiseToMeasured(outlook.Field, peaks.Measured, peaks.Peaking);
-        return AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered });
-    }
+    public Outlook Expected() => Corrected(input.Measured, mayRaise: true);
 
     /// <summary>What a size is advised from, and what confirms a hot spot. It has no burst and no assumed demand.</summary>
     public (Outlook Outlook, MeasuredLoad Measured) Sustained()
@@ -65,18 +49,7 @@ internal sealed class DemandEstimator
             LatestCpu = [],
             Saturated = [],
         };
-        if (gap is not null)
-        {
-            return (AddResources(Extrapolate(measured)), measured);
-        }
-
-        var outlook = ReadForecast();
-        ForgetEndedLoad(outlook.Field, measured);
-        var peaks = PeakCorrection.Apply(outlook.Field, input, owned, noiseMillicores);
-        RemoveAssumedDemand(outlook.Field, _ => true);
-        DropOverduePeaks(outlook.Field, measured, peaks.Peaking);
-        var raised = measured.Window is { IsComplete: false } ? [] : RaiseToMeasured(outlook.Field, measured, peaks.Peaking);
-        return (AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered }), measured);
+        return (Corrected(measured, mayRaise: measured.Window is not { IsComplete: false }), measured);
     }
 
     /// <summary>The load that is served now, as if it lasted. Only a segment that was not measured keeps its expected load.</summary>
@@ -115,20 +88,6 @@ internal sealed class DemandEstimator
 
     private LoadField Flat(Func<LoadRole, int, double> load) =>
         LoadField.Certain([input.Now], [lasts], input.Map.SegmentCount, (role, segment, _) => load(role, segment));
-
-    private MeasuredLoad AddUnservedDemand()
-    {
-        var factors = new Dictionary<int, float>();
-        foreach (var saturated in ledByNode.Select(led => Array.FindAll(led, input.Measured.IsSaturated)).Where(led => led.Length > 0))
-        {
-            if (LoadRise.DemandFactor(input.Measured, saturated) is { } factor)
-            {
-                Array.ForEach(saturated, segment => factors[segment] = (float)factor);
-            }
-        }
-
-        return input.Measured with { DemandFactors = factors };
-    }
 
     private float[] SustainedLoad(LoadRole role, float[] mean)
     {
@@ -178,69 +137,30 @@ internal sealed class DemandEstimator
         }
     }
 
-    // Hot keys end one by one, while their node may stay as busy. A rise of all traffic shows only in a node's sum.
-    private void ForgetEndedLoad(LoadField field, MeasuredLoad measured)
+    private Outlook Corrected(MeasuredLoad measured, bool mayRaise)
     {
-        for (var segment = 0; segment < field.SegmentCount; segment++)
+        if (gap is not null)
         {
-            if (field.Means(LoadRole.Lead, segment)[0] - measured.Present(segment) > noiseMillicores / 4)
-            {
-                EndedLoad.MaybeForget(field, measured, [segment], minRise: 2);
-            }
+            return AddResources(Extrapolate(measured));
         }
 
-        Array.ForEach(ledByNode, led => EndedLoad.MaybeForget(field, measured, led, minRise: 1.2));
+        var outlook = ReadForecast();
+        var overdue = new OverdueLoad(outlook.Field, measured, input.Measured.IsSaturated, noiseMillicores);
+        outlook = outlook with { Lowered = overdue.Lower(input.Map) };
+        return AddResources(outlook with { Raised = mayRaise ? RaiseToMeasured(outlook.Field, measured, overdue.IsPeaking) : [] });
     }
 
-    // History holds the assumed demand of saturated time, so the forecast repeats it once a saturation has lasted.
-    private void RemoveAssumedDemand(LoadField field, Predicate<int> isIncluded)
-    {
-        var measured = input.Measured;
-        foreach (var led in ledByNode)
-        {
-            var segments = Array.FindAll(led, s => measured.RecentlySaturated.ElementAtOrDefault(s) && isIncluded(s));
-            var served = segments.Sum(segment => measured.Of(LoadRole.Lead, segment) ?? 0);
-            var lastBucket = segments.Sum(segment => measured.LastHour(segment).Last);
-            if (!(Saturation.DemandFactor * lastBucket > served))
-            {
-                continue;
-            }
-
-            var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
-            var assumed = Math.Min(forecast.Mean(0) - served, (Saturation.DemandFactor - 1) * lastBucket);
-            for (var step = 0; step < field.StepCount && forecast.Mean(step) > served + noiseMillicores; step++)
-            {
-                var factor = Math.Max(served, forecast.Mean(step) - assumed) / forecast.Mean(step);
-                Array.ForEach(segments, segment => FieldEdits.Scale(field, segment, step, factor));
-            }
-        }
-    }
-
-    // A peak that has not come may be late. But it keeps no room from a rise that is measured, which may be the same peak elsewhere.
-    private void DropOverduePeaks(LoadField field, MeasuredLoad measured, IReadOnlySet<int> peaking)
-    {
-        double Usual(int segment) => measured.LastHour(segment).Median;
-        var absent = peaking.Where(segment => input.Measured.Present(segment) <= PeakCorrection.Sharp * Usual(segment)).ToList();
-        var missing = absent.Sum(segment => Math.Max(0, field.Means(LoadRole.Lead, segment)[0] - Usual(segment)));
-        var risen = Enumerable.Range(0, field.SegmentCount).Where(segment => measured.Present(segment) > 2 * Usual(segment))
-            .Sum(segment => measured.Present(segment) - Usual(segment));
-        if (risen > noiseMillicores + (PlanLimits.Far * missing) && missing > noiseMillicores)
-        {
-            absent.ForEach(segment => FieldEdits.RemoveExcess(field, segment, Usual(segment)));
-        }
-    }
-
-    private List<ShardId> RaiseToMeasured(LoadField field, MeasuredLoad measured, IReadOnlySet<int> peaking)
+    private List<ShardId> RaiseToMeasured(LoadField field, MeasuredLoad measured, Predicate<int> isPeaking)
     {
         var (raised, until) = (new List<ShardId>(), input.Now + lasts);
         var read = input.Members.Where(member => member is { IsPrimary: false, ReadShare: > 0 }).Select(m => m.Member.Id).ToHashSet();
         var steps = field.StepsBefore(until);
         bool RisesSoon(int segment) => field.Means(LoadRole.Lead, segment)[..steps]
-            .ContainsAnyExceptInRange(0, (float)(PeakCorrection.Sharp * field.Means(LoadRole.Lead, segment)[0]));
+            .ContainsAnyExceptInRange(0, (float)(OverdueLoad.Sharp * field.Means(LoadRole.Lead, segment)[0]));
         foreach (var shard in input.Map.Shards)
         {
             // Load on different keys adds up, so segments with a predicted peak are raised apart from the others.
-            int[][] parts = [.. owned.Of(shard.Id).GroupBy(s => (peaking.Contains(s), RisesSoon(s))).Select(part => part.ToArray())];
+            int[][] parts = [.. owned.Of(shard.Id).GroupBy(s => (isPeaking(s), RisesSoon(s))).Select(part => part.ToArray())];
             var isLeaderRaised = FieldEdits.MaybeRaise(field, parts, measured, until, noiseMillicores);
 
             // Clients' reads on a replica rise and fall without its primary's load.

@@ -3,29 +3,6 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>The arithmetic of the stages of <see cref="DemandEstimator"/>.</summary>
 internal static class FieldEdits
 {
-    /// <summary>Takes a segment's present excess over a level out of its forecast, until that falls to the level.</summary>
-    public static void RemoveExcess(LoadField field, int segment, double level)
-    {
-        var excess = field.Means(LoadRole.Lead, segment)[0] - level;
-        for (var step = 0; step < field.StepCount; step++)
-        {
-            var mean = field.Means(LoadRole.Lead, segment)[step];
-            if (mean <= PeakCorrection.Sharp * level)
-            {
-                return;
-            }
-
-            Scale(field, segment, step, 1 - (Math.Min(excess, mean - level) / mean));
-        }
-    }
-
-    public static void Scale(LoadField field, int segment, int step, double factor)
-    {
-        field.SetMean(LoadRole.Lead, segment, step, factor * field.Means(LoadRole.Lead, segment)[step]);
-        field.SetMean(LoadRole.Follow, segment, step, factor * field.Means(LoadRole.Follow, segment)[step]);
-        field.ScaleSpread(segment, step, (float)factor);
-    }
-
     // The history of a server without slot statistics may have been divided by key counts, so only its total is forecast.
     public static void Resplit(LoadField field, int[] segments, MeasuredLoad measured)
     {

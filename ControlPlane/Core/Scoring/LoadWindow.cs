@@ -28,9 +28,6 @@ internal sealed class LoadWindow
     /// <summary><see cref="Lasting"/> with default settings.</summary>
     public static readonly TimeSpan DefaultLasting = TimeSpan.FromMinutes(2);
 
-    /// <summary>A sample whose total is within this share of the median is typical.</summary>
-    private const double Typical = 0.15;
-
     private readonly List<LoadSample> samples = [];
     private readonly TimeSpan covered;
     private readonly Lazy<float[]> earlier;
@@ -58,7 +55,7 @@ internal sealed class LoadWindow
 
     public LoadSample Newest => samples[^1];
 
-    /// <summary>Each leader's typical CPU in the older half of the window.</summary>
+    /// <summary>Each leader's mean CPU in the older half of the window.</summary>
     public float[] Earlier => earlier.Value;
 
     /// <summary>The newest samples that cover a time, oldest first.</summary>
@@ -85,20 +82,7 @@ internal sealed class LoadWindow
 
     private float[] MeanOfOlderHalf()
     {
-        var mean = new float[samples[0].Cpu.Length];
-        var older = samples.Take((samples.Count + 1) / 2)
-            .Select(sample => (sample.Cpu, Total: sample.Sum(LoadRole.Lead, Enumerable.Range(0, mean.Length))))
-            .OrderBy(sample => sample.Total).ToList();
-        var median = older[(older.Count - 1) / 2].Total;
-        var typical = older.FindAll(sample => Math.Abs(sample.Total - median) <= Typical * median);
-        foreach (var (cpu, _) in typical)
-        {
-            for (var segment = 0; segment < mean.Length; segment++)
-            {
-                mean[segment] += cpu[segment] / typical.Count;
-            }
-        }
-
-        return mean;
+        var older = samples[..((samples.Count + 1) / 2)];
+        return [.. older[0].Cpu.Select((_, segment) => older.Average(sample => sample.Cpu[segment]))];
     }
 }

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -6,8 +5,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>A shard or node whose measured demand exceeds its CPU limit now.</summary>
 /// <param name="Subject">The shard's or the node's name.</param>
 /// <param name="IsUnforeseen">There is no forecast, or the measurement has raised it.</param>
-/// <param name="IsSlight">It is within <see cref="PlanLimits.Hot"/> of the limit.</param>
-internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSlight = false)
+internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen)
 {
     public static IReadOnlyList<MeasuredOverload> Of(
         ScoreInput input, ScoringOptions options, Outlook outlook, OwnedSegments owned,
@@ -21,9 +19,8 @@ internal readonly record struct MeasuredOverload(string Subject, bool IsUnforese
         var shards =
             from shard in input.Map.Shards
             let demand = owned.Of(shard.Id).Sum(segment => Demand(segment, LoadRole.Lead))
-            let limit = options.ThresholdMillicores
-            where demand > limit
-            select new MeasuredOverload(shard.Id.ToString(), IsUnforeseen(shard.Id), demand <= PlanLimits.Hot * limit);
+            where demand > options.ThresholdMillicores
+            select new MeasuredOverload(shard.Id.ToString(), IsUnforeseen(shard.Id));
         var nodes =
             from node in input.Members
             let carried = hosted[node.Member.Id]
@@ -31,7 +28,7 @@ internal readonly record struct MeasuredOverload(string Subject, bool IsUnforese
             let demand = node.BaseMillicores + carried.Sum(c => Demand(c.Segment, c.Role))
             where node.Alive && limit > 0 && demand > limit
             let isUnforeseen = carried.Any(c => IsUnforeseen(input.Map.Owners[c.Segment]))
-            select new MeasuredOverload(node.Member.Name, isUnforeseen, demand <= PlanLimits.Hot * limit);
+            select new MeasuredOverload(node.Member.Name, isUnforeseen);
         return [.. shards, .. nodes];
     }
 }

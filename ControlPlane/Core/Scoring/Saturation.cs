@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Planning;
+
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>
@@ -15,14 +17,8 @@ internal sealed class Saturation
     private const double EnterUtilisation = 0.95;
     private const double StayUtilisation = 0.92;
 
-    /// <summary>One report below this is more than jitter, and ends saturation without waiting for the window's mean.</summary>
-    private const double ExitUtilisation = 0.8;
-
-    /// <summary>A node that sustains more than this is not limited to its capacity.</summary>
+    /// <summary>A node that exceeds this for two polls is not limited to its capacity. One late response can inflate one poll.</summary>
     private const double NominalUtilisation = 1.15;
-
-    /// <summary>Two polls: a single late response also inflates the CPU of its interval.</summary>
-    private const int NominalAfterMs = 2 * WindowMs;
 
     /// <summary>With less of its CPU spent on segments, a node is busy with work that no move reduces, such as loading data.</summary>
     private const double MinAttributedShare = 0.5;
@@ -33,10 +29,6 @@ internal sealed class Saturation
     /// <summary>The time constant of the load that a rise is measured from.</summary>
     private const double CalmMs = 60_000;
 
-    private const int MaxGapMs = 500;
-
-    private readonly Queue<CpuReading> window = [];
-    private long endMs;
     private long overCapacityMs;
     private double knownCapacity;
     private bool isNominal;
@@ -59,24 +51,17 @@ internal sealed class Saturation
             return IsSaturated = false;
         }
 
-        var spanMs = Slide(reading);
-        var used = window.Sum(r => r.Millicores * r.DurationMs);
-        var attributed = window.Sum(r => r.AttributedMillicores * r.DurationMs);
-        var utilisation = used / spanMs / capacity;
+        var (used, attributed, utilisation) = (reading.Millicores, reading.AttributedMillicores, reading.Millicores / capacity);
         overCapacityMs = utilisation > NominalUtilisation ? overCapacityMs + reading.DurationMs : 0;
-        isNominal = overCapacityMs >= NominalAfterMs;
-
-        var isAtLimit = IsSaturated
-            ? utilisation >= StayUtilisation
-            : spanMs >= WindowMs && utilisation is >= EnterUtilisation and <= NominalUtilisation;
-        if (reading.Millicores < ExitUtilisation * capacity)
+        isNominal = overCapacityMs >= 2 * WindowMs;
+        if (utilisation < EnterUtilisation - PlanLimits.Far)
         {
             TrackCalm(reading);
-            return IsSaturated = false;
         }
 
+        var isAtLimit = IsSaturated ? utilisation >= StayUtilisation : utilisation is >= EnterUtilisation and <= NominalUtilisation;
         var before = calm.GetValueOrDefault();
-        var isRiseKeyed = (attributed / spanMs) - before.Attributed >= MinAttributedRise * ((used / spanMs) - before.Used);
+        var isRiseKeyed = attributed - before.Attributed >= MinAttributedRise * (used - before.Used);
         return IsSaturated = isAtLimit && !isNominal && isRiseKeyed && attributed >= MinAttributedShare * used;
     }
 
@@ -86,28 +71,8 @@ internal sealed class Saturation
         var weight = 1 - Math.Exp(-reading.DurationMs / CalmMs);
         calm = (double.Lerp(used, reading.Millicores, weight), double.Lerp(attributed, reading.AttributedMillicores, weight));
     }
-
-    /// <summary>Keeps the fewest consecutive reports that fill the window, and returns their duration.</summary>
-    private int Slide(CpuReading reading)
-    {
-        if (Math.Abs(reading.StartMs - endMs) > MaxGapMs)
-        {
-            window.Clear();
-            overCapacityMs = 0;
-        }
-
-        endMs = reading.StartMs + reading.DurationMs;
-        window.Enqueue(reading);
-        var spanMs = window.Sum(r => r.DurationMs);
-        while (spanMs - window.Peek().DurationMs >= WindowMs)
-        {
-            spanMs -= window.Dequeue().DurationMs;
-        }
-
-        return spanMs;
-    }
 }
 
-/// <summary>A node's CPU use over one reporting interval, in real time.</summary>
+/// <summary>A node's CPU use, smoothed to about one poll.</summary>
 /// <param name="AttributedMillicores">The part that was spent on segments, as leader or follower.</param>
-internal readonly record struct CpuReading(long StartMs, int DurationMs, double Millicores, double AttributedMillicores);
+internal readonly record struct CpuReading(int DurationMs, double Millicores, double AttributedMillicores);

@@ -87,18 +87,13 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 
     /// <summary>The load that clients ask for, which exceeds what a saturated node serves; null if it was not measured.</summary>
     public float? Demand(LoadRole role, int segment) =>
-        !IsSaturated(segment) ? Of(role, segment)
-        : DemandFactors?.TryGetValue(segment, out var factor) == true ? factor * Of(role, segment)
-        : (float)Saturation.DemandFactor * Unbatched(role, segment);
+        IsSaturated(segment) ? (float)Saturation.DemandFactor * Unbatched(role, segment) : Of(role, segment);
 
     /// <summary>Per segment: what its requests cost on a less busy node ÷ on its saturated one. May be empty.</summary>
     public float[] BatchingGains { get; init; } = [];
 
     /// <summary>The load that is served now, at what it would cost on a less busy node; null if it was not measured.</summary>
     public float? Unbatched(LoadRole role, int segment) => Of(role, segment) * (segment < BatchingGains.Length ? BatchingGains[segment] : 1);
-
-    /// <summary>Demand ÷ load of the saturated segments for which more is known than <see cref="Saturation.DemandFactor"/>.</summary>
-    public IReadOnlyDictionary<int, float>? DemandFactors { get; init; }
 
     /// <summary>The leaders' CPU in the last few seconds, which follows a jump sooner than <see cref="Cpu"/>. May be empty.</summary>
     public float[] LatestCpu { get; init; } = [];

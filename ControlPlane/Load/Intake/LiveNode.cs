@@ -9,36 +9,40 @@ internal sealed class LiveNode(TimeProvider realTime)
     private readonly NodeBase keyless = new();
     private readonly Saturation detector = new();
     private SaturationMark mark;
-    private (double Millicores, long At, TimeSpan ValidFor) latest = (double.NaN, 0, TimeSpan.Zero);
+    private (CpuReading Cpu, long At, TimeSpan ValidFor) latest = (new(0, double.NaN, double.NaN), 0, TimeSpan.Zero);
 
     /// <summary>A moving mean; null before the first report.</summary>
     public NodeUse? Use { get; private set; }
 
     /// <inheritdoc cref="MemberLoad.LatestMillicores"/>
-    public double LatestMillicores => realTime.GetElapsedTime(latest.At) <= latest.ValidFor ? latest.Millicores : double.NaN;
+    public double LatestMillicores => realTime.GetElapsedTime(latest.At) <= latest.ValidFor ? latest.Cpu.Millicores : double.NaN;
 
     public double BaseMillicores => keyless.Millicores;
 
     public bool IsSaturated => mark.IsSet;
 
-    public bool DetectSaturation(LoadReport report, double capacity) =>
-        detector.Add(new CpuReading(report.BucketUnixMs, report.BucketMs, report.Status.Use.CpuMillicores, Attributed(report)), capacity);
+    public bool DetectSaturation(LoadReport report, double capacity) => detector.Add(Smoothed(report), capacity);
 
     /// <param name="weight">Of this report in the moving means.</param>
     public void Add(LoadReport report, double weight, bool isSaturated)
     {
         var use = report.Status.Use;
         keyless.Add(report.Sequence * report.BucketMs, report.BucketMs, use.CpuMillicores - Attributed(report));
-
-        // Reports of a second are noisy, and are smoothed to about one poll.
-        var smoothed = Mean(latest.Millicores, use.CpuMillicores, Math.Min(1, 2.0 * report.BucketMs / Saturation.WindowMs));
-        latest = (smoothed, realTime.GetTimestamp(), TimeSpan.FromMilliseconds(3 * Math.Max(report.BucketMs, Saturation.WindowMs)));
+        var validFor = TimeSpan.FromMilliseconds(3 * Math.Max(report.BucketMs, Saturation.WindowMs));
+        latest = (Smoothed(report), realTime.GetTimestamp(), validFor);
         Use = use with
         {
             CpuMillicores = Mean(Use?.CpuMillicores, use.CpuMillicores, mark.Update(isSaturated, report.BucketMs, weight)),
             DiskBytesPerSecond = Mean(Use?.DiskBytesPerSecond, use.DiskBytesPerSecond, weight),
             NetworkBytesPerSecond = Mean(Use?.NetworkBytesPerSecond, use.NetworkBytesPerSecond, weight),
         };
+    }
+
+    private CpuReading Smoothed(LoadReport report)
+    {
+        var (before, weight) = (latest.Cpu, Math.Min(1, 2.0 * report.BucketMs / Saturation.WindowMs));
+        var used = Mean(before.Millicores, report.Status.Use.CpuMillicores, weight);
+        return new(report.BucketMs, used, Mean(before.AttributedMillicores, Attributed(report), weight));
     }
 
     private static double Attributed(LoadReport report) =>

@@ -127,12 +127,9 @@ internal sealed class Evaluation
             return false;
         }
 
-        // A measurement is assumed to last an hour, but one just over the limit is mostly noise. The next forecast shows if it lasts.
-        var isUnconfirmed = subject.Resource is null && Model.Input.Scores is { Reactive: null } board
-            && board.MeasuredOverloads.Any(over => over is { IsUnforeseen: true, IsSlight: true } && over.Subject == subject.Name);
         var hour = Math.Min(steps, Model.Field.StepsBefore(Model.Input.Now.AddHours(1)));
         return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > PlanLimits.Hot * subject.Limit)
-            || (!isUnconfirmed && Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit);
+            || Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit;
     }
 
     /// <summary>The subjects that need a plan, the furthest over its limit first.</summary>

@@ -16,9 +16,6 @@ internal sealed record PromiseState(PlanPromise Promise, byte[]? Costs)
 {
     /// <summary>Since when the measurement has contradicted the verdict; null while it agrees.</summary>
     public DateTimeOffset? DisputedSince { get; init; }
-
-    /// <summary>Since when the measurement has shown neither a miss nor a success; otherwise null.</summary>
-    public DateTimeOffset? UnprovenSince { get; init; }
 }
 
 /// <summary>What a plan promised for one node, as ratios of its capacity.</summary>
@@ -113,10 +110,12 @@ internal static class PromiseCheck
 
         if (!involved.TrueForAll(node => IsProven(node!)))
         {
-            return WithoutProof(state, measured, sample);
+            var isNews = promise.Verdict != PromiseVerdict.Unknown || IsHigher(measured, promise);
+            var isBrief = involved.TrueForAll(node => IsProven(node!) || sample.Episodes.Of(node!.Name) is { HasLasted: false });
+            return isNews && !isBrief && now - ended >= sample.Settling
+                ? state with { Promise = measured with { Verdict = PromiseVerdict.Unknown } } : state;
         }
 
-        state = state.UnprovenSince is null ? state : state with { UnprovenSince = null };
         var isSettled = now - ended >= sample.Settling && (now - terms.DueAt >= sample.Settling || now - terms.DueAt >= HalfStep);
 
         // The mean of a load that has just ended passes through the comfort zone, which is no success of the plan.
@@ -176,19 +175,6 @@ internal static class PromiseCheck
     // A promise is about the peak, so the sample with the highest load stands.
     private static bool IsHigher(PlanPromise sample, PlanPromise stored) =>
         stored.Nodes.Count == 0 || sample.Nodes.Max(n => n.Measured) > stored.Nodes.Max(n => n.Measured) + PlanLimits.Margin;
-
-    private static PromiseState WithoutProof(PromiseState state, PlanPromise measured, PromiseSample sample)
-    {
-        if (state.UnprovenSince is not { } since)
-        {
-            return state with { UnprovenSince = sample.Now };
-        }
-
-        var isNews = state.Promise.Verdict != PromiseVerdict.Unknown || IsHigher(measured, state.Promise);
-        return isNews && sample.Now - since >= sample.Settling
-            ? state with { Promise = measured with { Verdict = PromiseVerdict.Unknown } }
-            : state;
-    }
 
     private static PromiseMiss? MissOf(Pledge pledge, NodePromise node, double drift)
     {

@@ -23,24 +23,6 @@ public sealed class OverloadTests
     }
 
     [Theory]
-    [InlineData(60, 71, true, false)]
-    [InlineData(60, 73, true, true)]
-    [InlineData(71, 71, true, true)]
-    [InlineData(71, 71, false, true)]
-    public void A_measurement_just_over_the_limit_waits_for_the_forecast_to_confirm_it(
-        double forecast, double measured, bool hasForecast, bool plans)
-    {
-        var input = Primaries(forecast, 25, 25).Input();
-        input = input with { Measured = Primaries(measured, 25, 25).Input().Measured, Cpu = hasForecast ? input.Cpu : null };
-        var scores = Scorer.Run(input, new ScoringOptions { ThresholdMillicores = 84 });
-
-        var result = Worded.Run(Primaries(forecast, 25, 25).Plan() with { Scores = scores }, new PlanningOptions());
-
-        Assert.Equal(plans, result.Plan is not null);
-        Assert.Equal(!plans, result.Headline == "The overload is too slight to justify a migration.");
-    }
-
-    [Theory]
     [InlineData(46, false)]
     [InlineData(43, true)]
     public void Segments_of_nearly_equal_load_are_not_swapped(double partner, bool swaps)

@@ -19,17 +19,6 @@ public sealed class DemandEstimatorTests
     }
 
     [Theory]
-    [InlineData(400, 1000)]
-    [InlineData(320, 1250)]
-    [InlineData(880, 1500)]
-    public void The_keys_that_did_not_rise_show_the_demand_on_a_saturated_node(float bystander, double demand)
-    {
-        var measured = Rising([bystander, 1000 - bystander, 200], 1) with { Saturated = [true, true, false] };
-
-        Assert.Equal(demand, Score(Usual, measured).Shards[0].PerStep[0], 1e-3);
-    }
-
-    [Theory]
     [InlineData(400, 50)]
     [InlineData(1320, 180)]
     public void Sustained_load_has_no_assumed_demand_even_after_the_forecast_has_learned_it(float first, float second)
@@ -76,9 +65,9 @@ public sealed class DemandEstimatorTests
     public void Only_a_rise_of_keyed_load_saturates_a_node(double keyed, bool isSaturated)
     {
         var detector = new Saturation();
-        detector.Add(new CpuReading(0, 5000, 550, 500), 1000);
+        detector.Add(new CpuReading(5000, 550, 500), 1000);
 
-        Assert.Equal(isSaturated, detector.Add(new CpuReading(5000, 5000, 1000, keyed), 1000));
+        Assert.Equal(isSaturated, detector.Add(new CpuReading(5000, 1000, keyed), 1000));
     }
 
     private static MeasuredLoad Rising(float[] now, int samples) => new(now, new float[3])

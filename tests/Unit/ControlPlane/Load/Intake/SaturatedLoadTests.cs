@@ -105,6 +105,22 @@ public sealed class SaturatedLoadTests : IDisposable
         Assert.Equal([100, float.NaN], demand.Values.Select(column => column[4]));
     }
 
+    [Theory]
+    [InlineData("25 100 90 110 91 104 100 90 100 50", "-----SSSS-")]
+    [InlineData("25 100 100 100 100 20 100 100", "--------")]
+    public async Task Reports_of_a_second_saturate_a_node_only_together(string percents, string expected)
+    {
+        await StartAsync();
+        var seen = "";
+        foreach (var percent in percents.Split(' ').Select(int.Parse))
+        {
+            await intake.AcceptAsync(Report(5 * percent, ms: 1000), default);
+            seen += Live.IsSaturated(Reports.N1) ? 'S' : '-';
+        }
+
+        Assert.Equal(expected, seen);
+    }
+
     private async Task AssertHistoryAsync(TimeSpan step, float measured, float demand)
     {
         var (from, to) = (TestClock.Start, TestClock.Start + step);
@@ -120,11 +136,11 @@ public sealed class SaturatedLoadTests : IDisposable
         }
     }
 
-    private LoadReport Report(int millicores)
+    private LoadReport Report(int millicores, int ms = 5000)
     {
-        var report = Reports.Report(Reports.N1, ++sequence, real.GetUtcNow(), Reports.Load(4, 100, cpuMicros: millicores * 5000));
-        real.Advance(TimeSpan.FromSeconds(5));
-        return report with { BucketMs = 5000, Status = report.Status with { Use = new NodeUse(millicores, 0, 0, 0) } };
+        var report = Reports.Report(Reports.N1, ++sequence, real.GetUtcNow(), Reports.Load(4, 100, cpuMicros: millicores * ms));
+        real.Advance(TimeSpan.FromMilliseconds(ms));
+        return report with { BucketMs = ms, Status = report.Status with { Use = new NodeUse(millicores, 0, 0, 0) } };
     }
 
     private async Task StartAsync(IntakeOptions? options = null)

@@ -5,30 +5,16 @@ namespace ShardConsole.Unit.ControlPlane.Load.Intake;
 public sealed class SaturationTests
 {
     private readonly Saturation detector = new();
-    private long now = 1_000_000;
 
     [Theory]
     [InlineData(5000, "25 100 100 60", "-SS-")]
     [InlineData(4900, "96", "S")]
     [InlineData(5000, "94 94 96 93 90", "--SS-")]
-    [InlineData(1000, "100 90 110 91 104 90 100 50", "----SSS-")]
-    [InlineData(1000, "100 100 100 100 20 100 100", "-------")]
     [InlineData(5000, "140 140 25 100 100", "-----")]
     [InlineData(5000, "100 120 120 100", "SS--")]
     [InlineData(5000, "120 100 120 100", "-SSS")]
     public void Saturation_follows_the_utilisation_of_the_last_five_seconds(int reportMs, string percents, string expected) =>
         Assert.Equal(expected, string.Concat(percents.Split(' ').Select(int.Parse).Select(p => Add(reportMs, p) ? 'S' : '-')));
-
-    [Fact]
-    public void A_gap_restarts_the_window_but_does_not_end_saturation()
-    {
-        Assert.False(Add(3000, 100));
-        now += 1000;
-        Assert.False(Add(3000, 100));
-        Assert.True(Add(3000, 100));
-        now += 30_000;
-        Assert.True(Add(1000, 100));
-    }
 
     [Fact]
     public void A_node_that_is_busy_with_its_own_work_is_not_saturated() => Assert.False(Add(5000, 100, attributedShare: 0.4));
@@ -43,9 +29,6 @@ public sealed class SaturationTests
         Assert.True(Add(5000, 300, capacity: 300));
     }
 
-    private bool Add(int reportMs, double millicores, double attributedShare = 0.9, double capacity = 100)
-    {
-        now += reportMs;
-        return detector.Add(new CpuReading(now - reportMs, reportMs, millicores, attributedShare * millicores), capacity);
-    }
+    private bool Add(int reportMs, double millicores, double attributedShare = 0.9, double capacity = 100) =>
+        detector.Add(new CpuReading(reportMs, millicores, attributedShare * millicores), capacity);
 }

@@ -74,6 +74,22 @@ public sealed class EpisodeTests
         Assert.Equal(120, restarted.Log.Of("n1")!.Harm, 1e-6);
     }
 
+    [Theory]
+    [InlineData(0, 98)]
+    [InlineData(200, 700)]
+    public void The_bystanders_of_a_plan_do_not_hide_that_it_moved_a_new_hot_key(float keyBefore, double usual)
+    {
+        var board = new ClusterCase().With(1, [200, .. Enumerable.Repeat(12.5, 40)]).With(2, 10).Board();
+        var now = new LoadSample(TimeSpan.FromMinutes(1), board.Measured.Cpu, []);
+        var before = board.Measured with { Window = new([now with { Cpu = [keyBefore, .. now.Cpu[1..]] }, now], LoadWindow.DefaultLasting) };
+        var plan = PlanWorld.Of("hot", 0);
+        plan = plan with { Moves = [.. Enumerable.Range(0, 41).Select(segment => plan.Moves[0] with { Segment = new((ushort)segment) })] };
+
+        var log = EpisodeTracker.Next(Hot, ClusterLoad.Of(board), board.MadeAt, default, [new(plan, board.MadeAt, 1, before, true)]);
+
+        Assert.Equal(usual, Assert.Single(log.Remedies).UsualMillicores, 5.0);
+    }
+
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
 
     private static ScoreBoard Board(double first) => new ClusterCase { Use = n => new(n == 1 ? first : 0, 0, 0, 0) }.Loaded(1, 1).Board();

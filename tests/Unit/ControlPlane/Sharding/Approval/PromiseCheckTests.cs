@@ -118,7 +118,7 @@ public sealed class PromiseCheckTests
         var board = new ClusterCase { Use = n => new NodeUse(nodes[n - 1].Cpu, 0, 0, 0) }.Loaded(1, 1).Board();
         return new(
             ClusterCase.Now.AddSeconds(seconds), board, new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []),
-            [.. nodes.Select(node => (node.Traffic, node.Traffic))], TimeSpan.FromMinutes(1), Overloads.Of(board));
+            [.. nodes.Select(node => (node.Traffic, node.Traffic))], TimeSpan.FromMinutes(1), Overloads.Of(board, 120));
     }
 
     private PlanPromise Observe(int duration, params (float Traffic, float Cpu)[] nodes)

@@ -4,7 +4,7 @@ using ShardConsole.Unit.ControlPlane.Core.Planning;
 namespace ShardConsole.Unit.ControlPlane.Core.Scoring;
 
 /// <summary>Each shard usually carries 50 millicores. Unless a test says otherwise, 500 are predicted for the next half hour.</summary>
-public sealed class PeakCorrectionTests
+public sealed class OverdueLoadTests
 {
     private static readonly float[] Usual = [30, 20, 50];
 
@@ -67,8 +67,8 @@ public sealed class PeakCorrectionTests
         Assert.Equal([250], Means(Board(Measured(105, 70, 50) with { LatestCpu = [150, 100, 50] }), 0, 0));
 
     [Fact]
-    public void A_peak_that_is_predicted_to_rise_further_keeps_its_forecast() =>
-        Assert.Equal([200, 500], Means(Board(Measured(60, 40, 50), step => step < 9 ? Math.Min(10, 4 + step) : 1), 0, 0, 7));
+    public void A_peak_that_is_predicted_to_rise_further_keeps_its_top() =>
+        Assert.Equal([100, 500], Means(Board(Measured(60, 40, 50), step => step < 9 ? Math.Min(10, 4 + step) : 1), 0, 0, 7));
 
     [Fact]
     public void A_peak_that_began_within_a_step_is_corrected_at_once() =>
@@ -86,15 +86,12 @@ public sealed class PeakCorrectionTests
         Assert.Equal([250, 250, 50], Means(Board(measured, step => step < 14 ? 1000 : 1), 0, 0, 13, 14));
     }
 
-    [Theory]
-    [InlineData(230, 230)]
-    [InlineData(900, 900)]
-    public void The_rest_of_a_peak_gives_the_demand_on_a_saturated_node(float sibling, double demand) =>
-        Assert.Equal([demand], Means(Board(Measured(120, 80, sibling) with { Saturated = [true, true, false] }), 0, 0));
+    [Fact]
+    public void A_saturated_node_lowers_no_forecast() =>
+        Assert.Equal([500], Means(Board(Measured(120, 80, 50) with { Saturated = [true, true, false] }), 0, 0));
 
     [Fact]
-    public void A_saturated_node_alone_lowers_no_forecast() =>
-        Assert.Equal([500], Means(Board(Measured(120, 80, 50) with { Saturated = [true, true, false] }), 0, 0));
+    public void An_outage_is_not_the_end_of_the_usual_load() => Assert.Equal([50], Means(Board(Measured(0, 0, 50), _ => 1), 0, 0));
 
     private static MeasuredLoad Measured(params float[] cpu) => new(cpu, []) { RecentCpu = [.. Enumerable.Repeat(Usual, 12)] };
 
