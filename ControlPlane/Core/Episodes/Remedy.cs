@@ -53,7 +53,10 @@ internal sealed record Remedy(
     public double CalmSeconds { get; init; }
 
     internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed
-        ? MaxSurcharge * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
+        ? MaxSurcharge * Weight * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
+
+    // A cheap plan for a mild overload was a small mistake, and must not delay the relief of a saturated node.
+    private double Weight => Before >= PlanLimits.Full - PlanLimits.Margin ? 1 : Math.Min(1, Price / (4 * SlowSeconds.PerPlan));
 
     // One that has saved most of its price was no mistake.
     private double Shortfall =>

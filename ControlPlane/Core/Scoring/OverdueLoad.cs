@@ -98,7 +98,10 @@ internal sealed class OverdueLoad(LoadField field, MeasuredLoad measured, Predic
     {
         var demand = DemandOf(segments);
         var level = segments.Sum(demand);
-        bool IsOverdue(int step) => step == 0 ? level < height : forecast.Mean(step) > level && forecast.Mean(step) <= Same * height;
+
+        // A forecast that is several times too high now is no evidence of a gradual further rise.
+        double Ceiling(int step) => Math.Max(Same * height, level < Onset * height ? Sharp * forecast.Mean(step - 1) : 0);
+        bool IsOverdue(int step) => step == 0 ? level < height : forecast.Mean(step) > level && forecast.Mean(step) <= Ceiling(step);
         for (var step = 0; step < field.StepCount && IsOverdue(step); step++)
         {
             var share = (float)Math.Min(1, level / forecast.Mean(step));

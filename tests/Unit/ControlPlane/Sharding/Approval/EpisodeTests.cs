@@ -90,6 +90,13 @@ public sealed class EpisodeTests
         Assert.Equal(usual, Assert.Single(log.Remedies).UsualMillicores, 5.0);
     }
 
+    [Theory]
+    [InlineData(1, 2, 300)]
+    [InlineData(0.78, 2, 15)]
+    [InlineData(0.78, 60, 300)]
+    public void A_lapsed_plan_for_a_mild_overload_counts_by_its_price(double load, double price, double surcharge) =>
+        Assert.Equal(surcharge, new Remedy("abcd", default, price, ["n1"], Undo(), load, 400) { State = RemedyState.Lapsed }.Surcharge);
+
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
 
     private static ScoreBoard Board(double first) => new ClusterCase { Use = n => new(n == 1 ? first : 0, 0, 0, 0) }.Loaded(1, 1).Board();
