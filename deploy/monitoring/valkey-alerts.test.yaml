@@ -161,13 +161,17 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'shardconsole_control_plane_healthy{instance="bad"}', values: '1x10'}
-      - {series: 'shardconsole_control_plane_healthy{instance="good"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_control_plane_healthy{instance="good"}', values: '1x300'}
+      - {series: 'up{instance="bad"}', values: '1x10 0x290'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x10'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x300'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="former-address"}', values: '1x270'}
+      - {series: 'shardconsole_cluster_info{cluster="cart",instance="vanished"}', values: '1x10'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyUnwatched", alertstate="firing"})
-        eval_time: 45m
+        eval_time: 5h
         exp_samples:
+          - {labels: '{cluster="cart",instance="vanished"}', value: 1}
           - {labels: '{cluster="shop",instance="bad"}', value: 1}
 
   - interval: 1m

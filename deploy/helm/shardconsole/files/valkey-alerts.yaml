@@ -125,8 +125,10 @@ groups:
 
       - alert: ValkeyUnwatched
         expr: >-
-          last_over_time(shardconsole_cluster_info[1h])
-          unless on (job, instance) shardconsole_control_plane_healthy == 1
+          (last_over_time(shardconsole_cluster_info[1w])
+          unless on (job, cluster) (shardconsole_cluster_info and on (job, instance) shardconsole_control_plane_healthy == 1))
+          or (last_over_time(shardconsole_cluster_info[1w]) and on (job, instance) up
+          unless on (job, instance) shardconsole_control_plane_healthy == 1)
         for: 2m
         labels:
           severity: warning
