@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
@@ -23,16 +24,18 @@ internal static class DoctorCommand
         var options = RunOptions.ForRedis(command);
         var database = new DatabaseFlags(command, "Also check this PostgreSQL database: connection, rights and schema");
         var config = new Option<string?>("--config") { Description = "A file as for \"apply\", whose section \"servers\" states limits" };
+        var watch = new Option<bool>("--watch") { Description = "Judge for watching alone, and print the ACL line for that" };
         command.Options.Add(config);
+        command.Options.Add(watch);
         command.SetAction((parsed, cancellation) => RunAsync(
             options.Given(parsed), database.Find(parsed), parsed.GetValue(config) is { } file ? ConfigurationWatcher.ServersOf(file) : [],
-            Console.Out, cancellation));
+            parsed.GetValue(watch), Console.Out, cancellation));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, IReadOnlyList<ServerRule> stated, TextWriter output,
-        CancellationToken cancellation)
+        IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, IReadOnlyList<ServerRule> stated, bool onlyWatches,
+        TextWriter output, CancellationToken cancellation)
     {
         var hasPooler = false;
         if (database is not null)
@@ -58,6 +61,17 @@ internal static class DoctorCommand
         var topology = await client.SurveyAsync([], PollDepth.Jobs | PollDepth.Rights, cancellation)
             ?? throw new StartupException(client.Problem);
         var nodes = ClusterDoctor.Diagnose(topology.With(stated, []), options.PolicyFor(access.User), new HashSet<SlotSet>());
+        if (onlyWatches)
+        {
+            nodes = ClusterDoctor.ForWatching(topology.With(stated, []), access.User);
+            foreach (var info in topology.Servers.Select(server => server.Now?.Info).OfType<ServerInfo>().DistinctBy(WatchRights.LineFor))
+            {
+                var version = $"{(info.IsValkey ? "Valkey" : "Redis")} {info.Release}";
+                await output.WriteLineAsync($"For the configuration file or the aclfile of every {version} server:");
+                await output.WriteLineAsync($"    {WatchRights.LineFor(info)}");
+            }
+        }
+
         var shared = SharedFinding.Of(nodes);
         var repeated = shared.SelectMany(s => Lines(s.Finding).Prepend($"On {s.Nodes.Count} nodes ({string.Join(", ", s.Nodes)})"));
         foreach (var line in nodes.SelectMany(node => Lines(node, shared)).Concat(repeated))

@@ -1,8 +1,10 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Install;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.EndToEnd.Engines;
@@ -13,7 +15,7 @@ public sealed class AccessTests
 {
     private const string Password = "s3cret, with @ and:";
 
-    /// <summary>As docs/operations/redis-and-valkey.md lists them.</summary>
+    /// <summary>With the two optional ones that reveal secrets.</summary>
     private const string WatchRights = "+ping +info +cluster|info +cluster|nodes +cluster|slot-stats +cluster|countkeysinslot "
         + "+cluster|getkeysinslot +memory|usage %R~* +config|get +slowlog|get +object|idletime +object|freq";
 
@@ -178,6 +180,28 @@ public sealed class AccessTests
         scene.Steering.Options.Seeds = other.A.Name;
         var refusal = await Assert.ThrowsAsync<StartupException>(scene.Steering.StartAsync);
         Assert.Matches($"history of another cluster.*{other.A.Name}.*--data", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task The_manuals_user_for_watching_satisfies_the_doctor_and_can_read_no_secret(Engine engine)
+    {
+        var manual = await File.ReadAllLinesAsync(Path.Combine(Checkout.Root, "docs/operations/redis-and-valkey.md"));
+        var line = manual.Single(text => text.StartsWith("user shardconsole ", StringComparison.Ordinal));
+        await using var cluster = await EngineCluster.StartAsync(engine, [.. Secured, line]);
+
+        string[] arguments = [ConsoleProcess.Program, "doctor", "--watch", "--redis", $"redis://shardconsole:PASSWORD@{cluster.A.Name}"];
+        using var doctor = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
+        var output = await doctor.StandardOutput.ReadToEndAsync();
+        await doctor.WaitForExitAsync();
+
+        Assert.True(doctor.ExitCode == 0 && output.Contains(line, StringComparison.Ordinal), output);
+        Assert.Contains("+config|get. It reveals passwords.", output, StringComparison.Ordinal);
+        foreach (var command in (string[])["CONFIG GET requirepass", "SLOWLOG GET", "ACL LIST", "GET k", "DUMP k", "MONITOR"])
+        {
+            Assert.Contains("no permissions", $"{await cluster.A.RunAsync($"ACL DRYRUN shardconsole {command}")}", StringComparison.Ordinal);
+        }
     }
 
     private static async Task RefusedAsync(EngineCluster cluster, Action<RedisOptions> configure, string node, string remedy)

@@ -95,7 +95,8 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var clusterInfo = await ClusterInfoAsync(server);
         var isSetupDue = last is null || depth.HasFlag(PollDepth.Rights) || time.GetUtcNow() - setupAt > SetupKept;
         var readsJobs = isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || last.Jobs.Any(job => job.IsLive);
-        var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs);
+        var checksAuth = depth.HasFlag(PollDepth.Rights) || (readsJobs && access.MovesSlots);
+        var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs, checksAuth);
         var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
         isCancelRightDue |= isSetupDue || setup.MayCancel == false;
 
@@ -155,7 +156,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
 
     // Pipelined, because on a saturated server each round trip waits for all clients, and delays the moves that relieve it.
     private async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs, string Nodes)> ReadTopologyAsync(
-        ServerConnection server, bool readsJobs)
+        ServerConnection server, bool readsJobs, bool checksAuth)
     {
         var listing = readsJobs ? SetupProbe.ReadAsync(server, last?.Setup) : Task.FromResult((last!.Setup, last.Jobs));
         if (last is null)
@@ -165,7 +166,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         }
 
         // Every refusal is an entry in the server's ACL log, so a server that refuses is asked less often.
-        var config = readsJobs || last!.Setup.IoThreads is not null ? SetupProbe.ConfigAsync(server) : null;
+        var config = readsJobs || last!.Setup.IoThreads is not null ? SetupProbe.ConfigAsync(server, checksAuth) : null;
         var nodes = server.AskAsync("CLUSTER", "NODES");
         await Task.WhenAll(listing, config ?? Task.CompletedTask, nodes);
         var (setup, jobs) = await listing;

@@ -29,6 +29,7 @@ internal sealed class RedisAccess
         (Seeds, Timeout, map) = ([.. seeds.Select(s => s.Address)], timeout, ParseMap(options.Map));
         User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
         (passwordFile, ChangesMembers, NoKeyNames) = (options.PasswordFile, options.AllowsScaling, options.NoKeyNames);
+        MovesSlots = options.AllowMoves || options.AllowsScaling;
         Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
             : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
         certificates ??= new TlsCertificates(time);
@@ -56,6 +57,8 @@ internal sealed class RedisAccess
 
     /// <summary>The user has to be able to join and remove servers.</summary>
     public bool ChangesMembers { get; }
+
+    public bool MovesSlots { get; }
 
     /// <summary>For connecting, and for each reply.</summary>
     public TimeSpan Timeout { get; }

@@ -34,9 +34,16 @@ internal static class SetupProbe
     }
 
     /// <summary>Asks for the settings that the checks need.</summary>
-    public static Task<(RedisResult? Reply, ServerException? Error)> ConfigAsync(ServerConnection server) => server.AskAsync(
-        "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
-        "cluster-databases", "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del").OrErrorAsync();
+    /// <param name="checksAuth">Also whether it has a password for its peers. The reply then holds that password.</param>
+    public static Task<(RedisResult? Reply, ServerException? Error)> ConfigAsync(ServerConnection server, bool checksAuth)
+    {
+        object[] arguments =
+        [
+            "GET", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write", "cluster-databases",
+            "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del",
+        ];
+        return server.AskAsync("CONFIG", checksAuth ? [.. arguments, "masterauth"] : arguments).OrErrorAsync();
+    }
 
     /// <summary>Adds the answer of <see cref="ConfigAsync"/>.</summary>
     public static NodeSetup WithConfig(NodeSetup setup, (RedisResult? Reply, ServerException? Error) answer, RedisAccess access)
@@ -49,7 +56,7 @@ internal static class SetupProbe
         {
             Denied = error?.Right is { Length: > 0 } right ? [.. setup.Denied.Union([right])] : setup.Denied,
             LacksConfig = error is { IsRefusal: true, Fault: not ServerFault.Denied },
-            HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
+            HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : setup.HasPrimaryAuth,
             UsesTls = access.UsesTls,
             LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),

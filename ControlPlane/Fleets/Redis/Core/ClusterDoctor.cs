@@ -34,13 +34,17 @@ internal static class ClusterDoctor
                 ? [new Finding(FindingLevel.Moves, full)] : Array.Empty<Finding>(),
         ];
 
-        return
-        [
-            .. topology.Servers.Select(s => new NodeDiagnosis(
-                s.Name, s.Line.IsPrimary ? "primary" : s.Line.PrimaryId is null ? "unknown" : "replica", s.Now?.Info.Version ?? "",
-                [.. Findings(s).Select(finding => Diagnosis.Allowed(s, finding)).Distinct().OrderByDescending(f => f.Level)])),
-        ];
+        return Of(topology, Findings);
     }
+
+    /// <summary>Leaves out what only moves need.</summary>
+    public static IReadOnlyList<NodeDiagnosis> ForWatching(Topology topology, string user) => Of(topology, server =>
+    [
+        .. ServerConditions.Of(server, topology).Select(ServerConditions.FindingOf),
+        .. Diagnosis.Of(server, topology, user).Where(finding => finding.Level == FindingLevel.Watching),
+        .. (server.Now?.Setup.Denied ?? []).Where(right => WatchRights.IsOfUse(right, server.Now!.Info))
+            .Select(right => Diagnosis.Right(server, user, right, FindingLevel.Note)),
+    ]);
 
     public static IReadOnlyList<MigrationCheck> Checks(ClusterCase cluster, MovePolicy policy) =>
     [
@@ -50,5 +54,12 @@ internal static class ClusterDoctor
         {
             NotChecked = cluster.Answered.Select(check.Caveat).FirstOrDefault(caveat => caveat is not null),
         }),
+    ];
+
+    private static List<NodeDiagnosis> Of(Topology topology, Func<Server, IEnumerable<Finding>> findings) =>
+    [
+        .. topology.Servers.Select(s => new NodeDiagnosis(
+            s.Name, s.Line.IsPrimary ? "primary" : s.Line.PrimaryId is null ? "unknown" : "replica", s.Now?.Info.Version ?? "",
+            [.. findings(s).Select(finding => Diagnosis.Allowed(s, finding)).Distinct().OrderByDescending(f => f.Level)])),
     ];
 }

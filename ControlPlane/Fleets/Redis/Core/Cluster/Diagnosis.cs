@@ -85,7 +85,8 @@ internal static class Diagnosis
 
     public static Finding Right(Server server, string user, string right, FindingLevel level) =>
         server.IsManaged ? new(FindingLevel.Note, NotOffered(right))
-        : new(level, $"User {user} lacks the permission {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
+        : new(level, $"User {user} lacks the permission {Rule(right)}.{WatchRights.TradeOff(right)}",
+            server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
 
     /// <param name="user">The ACL user that ShardConsole signs in as.</param>
     public static IEnumerable<Finding> Of(Server server, Topology topology, string user)

@@ -81,7 +81,7 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
 
     public bool UsesTls { get; init; }
 
-    /// <summary>Null if CONFIG GET is not available. The password itself is never kept.</summary>
+    /// <summary>Null without CONFIG GET, and while the cluster is only watched. The password itself is never kept.</summary>
     public bool? HasPrimaryAuth { get; init; }
 
     /// <summary>The server announces a TLS port to other nodes, but replicates without TLS.</summary>
