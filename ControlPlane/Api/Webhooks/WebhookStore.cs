@@ -67,8 +67,17 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         bool? Holds(WebhookEvent e) =>
             e.Incident is { } sent ? incidents?.Any(incident => incident.Id == sent.Id) : EventFinder.Holds(e, memory, sight, waiting);
         (events, var open) = OpenEvents.Track(events, memory.Open, Holds, now);
+        var webhooks = await db.Webhooks.AsNoTracking().Where(w => w.Enabled).OrderBy(w => w.Id).ToListAsync(cancellation);
+        var queued = 0;
+        foreach (var webhook in webhooks)
+        {
+            var known = memory.Subscriptions is { } earlier ? earlier.GetValueOrDefault(webhook.Id, "") : webhook.Events;
+            queued += await QueueAsync(db, webhook, OpenEvents.For(known.Split(' '), events, open), now, cancellation);
+        }
+
         memory = memory with
         {
+            Subscriptions = webhooks.ToDictionary(webhook => webhook.Id, webhook => webhook.Events),
             Audit = read > 0 ? rows[read - 1].Id : memory.Audit,
             Open = open,
             NeededPrimaries = open.ContainsKey(WebhookKinds.CapacityShort) ? memory.NeededPrimaries : 0,
@@ -79,7 +88,6 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             return 0;
         }
 
-        var queued = events.Count == 0 ? 0 : await QueueAsync(db, events, now, cancellation);
         if (kept is null)
         {
             db.Settings.Add(new SettingRow { Name = MemoryName, Value = text });
@@ -174,25 +182,26 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         return (events, rows.Count);
     }
 
-    private async Task<int> QueueAsync(ControlPlaneDb db, List<WebhookEvent> events, DateTimeOffset now, CancellationToken cancellation)
+    private async Task<int> QueueAsync(
+        ControlPlaneDb db, WebhookRow webhook, IEnumerable<WebhookEvent> events, DateTimeOffset now, CancellationToken cancellation)
     {
-        var queued = 0;
-        foreach (var webhook in await db.Webhooks.AsNoTracking().Where(w => w.Enabled).OrderBy(w => w.Id).ToListAsync(cancellation))
+        var wanted = events.Where(e => WebhookForms.Receives(webhook.Form, webhook.Events.Split(' '), e)).ToList();
+        if (wanted.Count == 0)
         {
-            var kinds = webhook.Events.Split(' ');
-            var room = options.MaxWaiting - await db.WebhookDeliveries.CountAsync(d => d.WebhookId == webhook.Id && d.State == Waiting, cancellation);
-            foreach (var e in events.Where(e => WebhookForms.Receives(webhook.Form, kinds, e)))
-            {
-                var fits = room-- > 0;
-                queued += fits ? 1 : 0;
-                db.WebhookDeliveries.Add(new WebhookDeliveryRow
-                {
-                    WebhookId = webhook.Id, Kind = e.Phase == EventPhase.Resolved ? WebhookKinds.Resolved : e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
-                    Error = fits ? "" : $"Dropped: {options.MaxWaiting} deliveries were already queued, which is the limit (Webhooks:MaxWaiting).",
-                });
-            }
+            return 0;
         }
 
-        return queued;
+        var room = options.MaxWaiting - await db.WebhookDeliveries.CountAsync(d => d.WebhookId == webhook.Id && d.State == Waiting, cancellation);
+        foreach (var (position, e) in wanted.Index())
+        {
+            var fits = position < room;
+            db.WebhookDeliveries.Add(new WebhookDeliveryRow
+            {
+                WebhookId = webhook.Id, Kind = e.Phase == EventPhase.Resolved ? WebhookKinds.Resolved : e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
+                Error = fits ? "" : $"Dropped: {options.MaxWaiting} deliveries were already queued, which is the limit (Webhooks:MaxWaiting).",
+            });
+        }
+
+        return Math.Clamp(room, 0, wanted.Count);
     }
 }

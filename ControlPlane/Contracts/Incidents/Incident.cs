@@ -91,6 +91,9 @@ internal sealed record IncidentCondition(
 
     public bool Silenced { get; init; }
 
+    /// <summary>Keys were not served.</summary>
+    public bool Outage { get; init; }
+
     /// <summary>An announcement has covered it.</summary>
     public bool Announced { get; init; }
 

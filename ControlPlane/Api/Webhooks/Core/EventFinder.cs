@@ -29,6 +29,9 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
     /// <summary>By <see cref="OpenEvents.KeyOf"/>.</summary>
     public IReadOnlyDictionary<string, OpenEvent> Open { get; init; } = new Dictionary<string, OpenEvent>();
 
+    /// <summary>The kinds that each enabled webhook has subscribed to, by its id; null in the record of version 0.4.</summary>
+    public IReadOnlyDictionary<long, string>? Subscriptions { get; init; }
+
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
 }

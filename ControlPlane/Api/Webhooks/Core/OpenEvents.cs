@@ -22,6 +22,11 @@ internal static class OpenEvents
         _ => null,
     };
 
+    /// <summary>The events for one webhook. Of a kind that is new to it, it also gets the warnings that are still open.</summary>
+    public static IEnumerable<WebhookEvent> For(string[] knownKinds, List<WebhookEvent> events, Dictionary<string, OpenEvent> open) =>
+        open.Values.Select(one => one.Event)
+            .Where(e => e.Severity != EventSeverity.Info && !knownKinds.Contains(e.Kind) && !events.Contains(e)).Concat(events);
+
     /// <summary>The new events, followed by the resolutions and repetitions that are due.</summary>
     /// <param name="holds">Whether an incident's condition holds now; null if that is unknown.</param>
     public static (List<WebhookEvent> Events, Dictionary<string, OpenEvent> Open) Track(
@@ -37,10 +42,11 @@ internal static class OpenEvents
                 continue;
             }
 
-            // Pagers identify an incident by its subject and severity.
+            // A pager ignores a new text of a known alert, so each revision of an incident is an alert of its own.
             var old = open.GetValueOrDefault(key)?.Event;
             var continues = old is not null && (old.Subject, old.Severity) == (e.Subject, e.Severity);
-            events.AddRange(old is null || continues ? [] : [old with { At = now, Phase = EventPhase.Closed }]);
+            var isReplaced = old is not null && (!continues || e.Incident is not null);
+            events.AddRange(isReplaced ? [old! with { At = now, Phase = EventPhase.Closed }] : []);
             events.Add(e with { Since = continues ? old!.Since : e.At });
             open[key] = new OpenEvent(events[^1], now);
         }

@@ -26,7 +26,7 @@ internal static class PagerBodies
                 ["cluster"] = cluster,
                 ["subject"] = e.Subject,
                 ["plan"] = e.Plan,
-            }.Where(label => label.Value.Length > 0).ToDictionary(),
+            }.Concat(LabelsOf(e.Incident)).Where(label => label.Value.Length > 0).ToDictionary(),
             annotations = new { summary = e.Title, description = e.Detail },
             startsAt = e.Since ?? e.At,
             endsAt = IsOver(e) ? e.At : (sentAt > e.At ? sentAt : e.At) + (e.Since is null ? NoticeLasts : IncidentLasts),
@@ -38,7 +38,7 @@ internal static class PagerBodies
     {
         routing_key = routingKey,
         event_action = IsOver(e) ? "resolve" : "trigger",
-        dedup_key = IncidentId(e, cluster),
+        dedup_key = IncidentId(e, cluster) + (e.Incident is { Server: not null, Revision: > 1 and var revision } ? $"-{revision}" : ""),
         payload = new
         {
             summary = string.Concat($"{cluster}: {e.Title}".Take(MaxSummary)),
@@ -47,7 +47,7 @@ internal static class PagerBodies
             timestamp = e.At,
             component = e.Subject,
             @class = e.Kind,
-            custom_details = new { detail = e.Detail, by = e.By },
+            custom_details = new { detail = e.Detail, by = e.By, condition = e.Incident?.Condition, server = e.Incident?.Server },
         },
         client = "ShardConsole",
         client_url = link,
@@ -57,6 +57,9 @@ internal static class PagerBodies
     /// <summary>The same for all events of one incident, and different for any other.</summary>
     public static string IncidentId(WebhookEvent e, string cluster) => Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}\n{e.Kind}\n{e.Subject}\n{e.Plan}\n{(e.Since ?? e.At).UtcTicks}"))[..16]);
+
+    private static Dictionary<string, string> LabelsOf(IncidentReference? incident) => incident?.Server is { } server
+        ? new() { ["condition"] = incident.Condition, ["server"] = server, ["revision"] = $"{incident.Revision}" } : [];
 
     private static bool IsOver(WebhookEvent e) => e.Phase is EventPhase.Resolved or EventPhase.Closed;
 }

@@ -39,7 +39,7 @@ internal static class Announcements
     private static bool IsNews(IncidentCondition condition, Incident incident)
     {
         var rule = ConditionTable.Of(condition.Kind);
-        if (rule == ConditionTable.PlanWaiting || rule.Group == CauseGroup.Other)
+        if (rule == ConditionTable.PlanWaiting || rule.Group == CauseGroup.Other || IsUrgent(condition, incident))
         {
             return true;
         }
@@ -48,6 +48,15 @@ internal static class Announcements
         static bool IsWandering(IncidentCondition told) => told.Subject.Length == 0 && told.Kind == ConditionTable.Saturated.Kind;
         return !incident.Active.Any(told => told.Announced && told.Severity >= condition.Severity
             && (told.Subject == condition.Subject || condition.Subject.Length == 0 || IsWandering(told)));
+    }
+
+    // An outage or a loss that no announced one explains.
+    private static bool IsUrgent(IncidentCondition condition, Incident incident)
+    {
+        bool IsGrave(IncidentCondition any) => any.Outage || incident.NeedsAcknowledgement;
+        var isEcho = Explanations.IsEcho(ConditionTable.Of(condition.Kind)) && condition.Kind != ConditionTable.ClusterUnreachable.Kind;
+        return IsGrave(condition)
+            && !incident.Active.Any(told => told.Announced && IsGrave(told) && (isEcho || told.Subject == condition.Subject));
     }
 
     private static TimeSpan PauseFor(IncidentCondition condition, Incident incident)
@@ -60,6 +69,11 @@ internal static class Announcements
         if (condition.Returns > 1 && condition.Since < incident.AnnouncedAt)
         {
             return FlappingPause;
+        }
+
+        if (IsUrgent(condition, incident))
+        {
+            return TimeSpan.Zero;
         }
 
         return incident.Revision == 1 ? FirstPause : LaterPause;

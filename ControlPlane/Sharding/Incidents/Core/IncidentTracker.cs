@@ -101,6 +101,7 @@ internal sealed class IncidentTracker
         return new IncidentCondition(c.Key, c.Rule.Kind, c.Subject, c.Severity, c.Title, c.Evidence, c.Cause, timer.Since)
         {
             JoinedAt = now,
+            Outage = c.Impact == Impact.Outage,
         };
     }
 
@@ -165,7 +166,10 @@ internal sealed class IncidentTracker
         }
 
         var past = incident.Conditions.Where(c => c.EndedAt is not null && c.Key != joining.Key).TakeLast(MaxEndedConditions);
-        incidents[incident.Id] = incident with { Conditions = [.. past, .. incident.Active, joining] };
+
+        // Losses never end by themselves, so only the first and the latest are kept.
+        var later = incident.Active.Skip(1).TakeLast(incident.NeedsAcknowledgement ? MaxEndedConditions : int.MaxValue);
+        incidents[incident.Id] = incident with { Conditions = [.. past, .. incident.Active.Take(1), .. later, joining] };
     }
 
     private Incident? IncidentFor(ConditionTimer timer, Observation seen)
@@ -182,8 +186,9 @@ internal sealed class IncidentTracker
         bool Coincides(IncidentCondition other) => condition.Subject.Length == 0
             || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && !(timers.Find(other.Key)?.SeenAt < timer.Since));
 
+        bool IsRelated(IncidentCondition other) => Explanations.AreRelated(condition.Rule, ConditionTable.Of(other.Kind));
         return group.Find(incident => incident.Active.Any(HasSubject))
-            ?? group.Find(incident => incident.Active.Any(Coincides))
+            ?? group.Find(incident => incident.Active.Where(IsRelated).Any(Coincides))
             ?? group.Find(incident => incident.Conditions.Any(HasSubject))
             ?? group.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
             ?? (group.Count >= MaxPerGroup ? group[0] : null);

@@ -105,7 +105,7 @@ internal static class PlanConditions
     {
         if (plan.Plan.Kind is not (Planner.Predictive or Planner.Reactive) && plan.Plan.Resize is null)
         {
-            return plan.IsManual ? CauseGroup.Other : CauseGroup.Availability;
+            return CauseGroup.Other;
         }
 
         return plan.Findings.Causes is [{ Resource: FindingResource.Memory }, ..] ? CauseGroup.Memory : CauseGroup.Load;

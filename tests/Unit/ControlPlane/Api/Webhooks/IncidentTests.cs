@@ -178,9 +178,48 @@ public sealed class IncidentTests : IDisposable
         incidents = [];
         var sent = await StepsAsync((1, Calm, 0));
 
-        Assert.Equal(3, sent.Count);
+        Assert.Equal(WebhookForms.IsPager(form) ? 4 : 3, sent.Count);
         Assert.Contains(key, sent[0].GetRawText(), StringComparison.Ordinal);
         Assert.All(sent, e => Assert.Contains("/timeline?incident=1", e.GetRawText(), StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("alertmanager")]
+    [InlineData("pagerduty")]
+    public async Task A_revision_of_the_same_severity_is_a_new_alert_and_each_alert_ends(string form)
+    {
+        await AddAsync(form, [.. WebhookKinds.Default]);
+        foreach (var revision in (int[])[1, 2])
+        {
+            incidents = [FakePast.Loss with { Revision = revision, AnnouncedAt = FakePast.At }];
+            await StepsAsync((1, Calm, 0));
+        }
+
+        incidents = [];
+        var sent = await StepsAsync((1, Calm, 0));
+
+        var identities = sent.Select(e => $"{(form == "pagerduty" ? e.GetProperty("dedup_key") : e[0].GetProperty("labels"))}");
+        Assert.Equal([2, 2], identities.CountBy(identity => identity).Select(alert => alert.Value));
+        Assert.Contains("\"condition\":\"data-lost\",\"server\":\"n1\"", sent[0].GetRawText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_alert_from_before_an_upgrade_ends_with_the_labels_that_it_began_with()
+    {
+        var stored = JsonSerializer.Deserialize<IncidentReference>("""{"Id":1,"Revision":2,"Condition":"data-lost","Servers":["n1"]}""");
+        var e = new WebhookEvent("incident", FakePast.At, "", "", "", "incident 1", "", "/") { Incident = stored };
+
+        Assert.Contains("\"subject\":\"incident 1\"}", WebhookBody.Of("alertmanager", e, 1, "shop", ""), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_webhook_gets_an_open_incident_once()
+    {
+        incidents = [FakePast.Loss with { Revision = 1, AnnouncedAt = FakePast.At }];
+        await StepsAsync((0, Calm, 0));
+        await AddAsync("json", [.. WebhookKinds.Default]);
+
+        Assert.Equal("data-lost", Assert.Single(await StepsAsync((1, Calm, 0), (1, Calm, 0))).GetProperty("condition").GetString());
     }
 
     private Task<WebhookSecret> AddAsync(string form, params string[] events) => desk.AddAsync(

@@ -171,6 +171,39 @@ public sealed class IncidentTrackerTests
         Assert.Single(restarted.ActionItems(seen));
     }
 
+    [Theory]
+    [InlineData("a", 1)]
+    [InlineData("b", 2)]
+    public void A_connection_limit_hides_no_outage(string failing, int incidents)
+    {
+        var limit = ConditionTable.ConnectionLimit.On("a", "a is at maxclients", "");
+        Run(10, limit);
+        Run(20, limit, Down(failing) with { Impact = Impact.Outage });
+        Assert.Equal((incidents, 2), (tracker.Open.Count(), tracker.Open.Sum(incident => incident.Revision)));
+    }
+
+    [Theory]
+    [InlineData("server-down", 2)]
+    [InlineData("cluster-fail", 1)]
+    public void A_second_outage_is_announced_at_once_unless_the_first_explains_it(string kind, int messages)
+    {
+        var first = Down("a") with { Impact = Impact.Outage };
+        Run(20, first);
+        Run(20, first, ConditionTable.Of(kind).On("b", "b fails", "") with { Impact = Impact.Outage });
+        Assert.Equal(messages, Only.Revision);
+    }
+
+    [Fact]
+    public void A_repeated_flush_does_not_grow_its_incident_without_bound()
+    {
+        for (var flush = 0; flush < 300; flush++)
+        {
+            Run(10, ConditionTable.DataLost.On("a", "lost", "") with { Instance = $"{flush}" });
+        }
+
+        Assert.Equal((202, TestClock.Start.AddSeconds(10)), (Only.Conditions.Count, Only.Since));
+    }
+
     private static Condition Down(string server) => ConditionTable.ServerDown.On(server, $"{server} is down", "");
 
     private void Run(int seconds, params Condition[] holding)
