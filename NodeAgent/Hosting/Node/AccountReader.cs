@@ -14,13 +14,16 @@ internal sealed class AccountReader(NodeHost host, ClientServices clients, NodeO
 {
     private const int MostNamed = 8;
 
+    /// <summary>The other commands without a key are those of monitoring and of connections.</summary>
+    private static readonly string[] OfApplications = ["keys", "scan", "dbsize", "randomkey", "flushall", "flushdb", "publish"];
+
     private readonly HashSet<string> keyed =
         [.. clients.Commands.All.SelectMany(spec => spec.Subcommands.Append(spec)).Where(spec => !spec.IsKeyless).Select(s => s.Name)];
 
     public NodeAccount Read(LoadView bucket, IReadOnlyList<SlowTally> slow)
     {
         var (stats, commands, (held, expiring, copies)) = (clients.Stats, clients.Observer.Commands.Read(), CountHeld());
-        var calls = commands.Where(command => keyed.Contains(command.Key)).Select(command => command.Value).ToList();
+        var calls = commands.Where(c => keyed.Contains(c.Key) || OfApplications.Contains(c.Key)).Select(c => c.Value).ToList();
         var flushes = commands.Where(command => command.Key is "flushall" or "flushdb").Sum(command => command.Value.Calls);
         var memory = new NodeMemory(
             NativeArena.Shared.BytesInUse, host.Memory.MaxBytes, clients.Config.Word("maxmemory-policy"), bucket.Use.MemoryBytes,

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents;
@@ -48,14 +49,17 @@ public abstract class ConditionContract(FleetHost host)
     {
         using var client = await FilledAsync();
 
-        await Eventually.TrueAsync("KEYS is the first cause", async () =>
+        var filled = TimeProvider.System.GetUtcNow();
+        await Eventually.TrueAsync("KEYS is the first cause, and counts among the commands", async () =>
         {
             for (var call = 0; call < 200; call++)
             {
                 await client.ExecuteAsync("KEYS", "*session*");
             }
 
-            return host.Services.GetRequiredService<TermsSource>().Current.Explain(Server.Member.Name)
+            var isCounted = host.Services.GetRequiredService<ClientHistory>().Of(Server.Id)
+                .Any(sample => sample.From > filled && sample.Figures.CommandsPerSecond > 0);
+            return isCounted && host.Services.GetRequiredService<TermsSource>().Current.Explain(Server.Member.Name)
                 is { Causes: [{ Kind: CauseKind.Keyless, Command: "keys" }, ..] };
         });
     }

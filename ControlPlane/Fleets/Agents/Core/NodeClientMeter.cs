@@ -54,6 +54,7 @@ internal sealed class NodeClientMeter
         var (calls, hits, misses) = (Growth(a => a.Clients.Calls), Growth(a => a.Clients.Hits), Growth(a => a.Clients.Misses));
         return figures with
         {
+            CommandsPerSecond = Math.Max(figures.CommandsPerSecond, calls / seconds),
             MeanMs = calls > 0 ? Growth(a => a.Clients.Micros) / calls / 1000 : null,
             ErrorsPerSecond = Growth(a => a.Clients.Errors.Where(code => code.Key != "MOVED").Sum(code => code.Value)) / seconds,
             EvictionsPerSecond = Growth(a => a.Keys.Evicted) / seconds,
