@@ -43,10 +43,11 @@ internal static class FindingText
     public static string Reaches(PlanFinding finding, DateTimeOffset now, ClusterTerms terms)
     {
         var (load, limit) = (Load(finding, finding.Before, terms), Value(finding, finding.Limit, terms));
+        var already = finding.Measured >= PlanLimits.Full ? $"is at {Words.Percent(finding.Measured.Value)}, and " : "";
         var peak = finding.Basis == FindingBasis.Measured && finding.PeakAt <= now
             ? finding.Measured is { } measured && Math.Abs(measured - finding.Before) >= PlanLimits.Margin
                 ? $"is at {Words.Percent(measured)}, and needs an estimated {load}" : $"is at {load}"
-            : $"is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
+            : $"{already}is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
         return finding.SubjectKind == SubjectKind.Node ? $"{peak} (comfort zone {limit})"
             : terms.HasCapacity ? $"{peak} ({terms.Limit} {limit})" : $"{peak} (threshold {Words.Number(finding.Limit)})";
     }

@@ -97,7 +97,7 @@ internal sealed record PlanFinding(
     /// <summary>When the node's memory is predicted to be full without the plan; otherwise null.</summary>
     public DateTimeOffset? FullAt { get; init; }
 
-    /// <summary>A node's present CPU utilisation, where the finding rests on it. The other values are estimates.</summary>
+    /// <summary>A node's present CPU utilisation, where the finding rests on it or begins now. The other values are estimates.</summary>
     public double? Measured { get; init; }
 
     /// <summary>The values are the load that a saturated node serves, and its demand may be higher.</summary>

@@ -88,7 +88,8 @@ internal sealed class OverdueLoad(LoadField field, MeasuredLoad measured, Predic
     // A forecast carries on the last half hour, with the demand that was assumed for a saturation. An outage is not the end of a load.
     private bool HasPassed(int[] segments, double predicted, double level)
     {
-        var buckets = measured.RecentCpu.Select(all => segments.Sum(s => (double)all.ElementAtOrDefault(s))).Where(double.IsFinite).ToList();
+        var buckets = measured.RecentCpu.Select(all => segments.Sum(s => (double)all.ElementAtOrDefault(s)))
+            .Where(double.IsFinite).ToList();
         var assumed = Array.Exists(segments, measured.RecentlySaturated.ElementAtOrDefault) ? Saturation.DemandFactor : 1;
         var highest = assumed * buckets.TakeLast(6).DefaultIfEmpty().Max();
         return Same * level < Math.Min(predicted, highest) && predicted <= Same * highest && (Sharp * level) + noise >= buckets.Min();
@@ -108,7 +109,8 @@ internal sealed class OverdueLoad(LoadField field, MeasuredLoad measured, Predic
             foreach (var s in segments)
             {
                 field.SetMean(LoadRole.Lead, s, step, demand(s));
-                field.SetMean(LoadRole.Follow, s, step, measured.Demand(LoadRole.Follow, s) ?? share * field.Means(LoadRole.Follow, s)[step]);
+                var follow = measured.Demand(LoadRole.Follow, s) ?? share * field.Means(LoadRole.Follow, s)[step];
+                field.SetMean(LoadRole.Follow, s, step, follow);
                 field.ScaleSpread(s, step, share);
             }
         }

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Forecasting;
+
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>
@@ -17,17 +19,8 @@ internal sealed class RecentLoad(IReadOnlyList<float[]> columns)
 
     /// <summary>What is expected of a segment by this hour and by what is measured now.</summary>
     /// <param name="now">mcore; NaN unknown.</param>
-    /// <param name="bucketMinutes">Length of a bucket.</param>
-    public ReactiveEstimate Estimate(int segment, float now, double bucketMinutes)
-    {
-        if (segment >= known.Length)
-        {
-            return ReactiveEstimate.Of(now, [], bucketMinutes);
-        }
-
-        var past = known[segment] ??= Look(segment);
-        return double.IsNaN(past.Estimate.Peak) ? new ReactiveEstimate(now, now, 0) : past.Estimate with { Now = now, Slope = past.Estimate.Slope / bucketMinutes };
-    }
+    public ReactiveEstimate Estimate(int segment, float now) =>
+        segment < known.Length && (known[segment] ??= Look(segment)).Estimate is { Peak: >= 0 } past ? past with { Now = now } : new(now, now, 0);
 
     /// <summary>The median and the newest of a segment's buckets; NaN if unknown.</summary>
     public (float Median, float Last) Levels(int segment) =>
@@ -42,7 +35,7 @@ internal sealed class RecentLoad(IReadOnlyList<float[]> columns)
             own[i] = segment < column.Length ? column[segment] : float.NaN;
         }
 
-        var (estimate, last) = (ReactiveEstimate.Of(float.NaN, own, 1), own[^1]);
+        var (estimate, last) = (ReactiveEstimate.Of(float.NaN, own, ForecastInput.Bucket.TotalMinutes), own[^1]);
 
         // Gaps sort first.
         own.Sort();

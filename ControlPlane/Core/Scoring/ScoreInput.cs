@@ -66,14 +66,11 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
     private readonly RecentLoad lead = new([]);
     private readonly RecentLoad follow = new([]);
 
-    /// <summary>How it came to that: the last hour in buckets of <see cref="BucketMinutes"/>, [time][segment], oldest first; NaN is a gap. Empty: not known, and what is measured now is all there is.</summary>
+    /// <summary>How it came to that: the last hour in buckets of five minutes, [time][segment], oldest first; NaN is a gap. Empty: not known, and what is measured now is all there is.</summary>
     public IReadOnlyList<float[]> RecentCpu { get => lead.Columns; init => lead = new RecentLoad(value); }
 
     /// <inheritdoc cref="RecentCpu"/>
     public IReadOnlyList<float[]> RecentFollowerCpu { get => follow.Columns; init => follow = new RecentLoad(value); }
-
-    /// <summary>Length of a recent bucket, minutes.</summary>
-    public double BucketMinutes { get; init; } = 5;
 
     /// <summary>Load of a segment, 0 or more, mcore; null where it was not measured.</summary>
     public float? Of(LoadRole role, int segment) =>
@@ -114,7 +111,7 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 
     /// <summary>What is expected of a segment without a forecast.</summary>
     public ReactiveEstimate Estimate(LoadRole role, int segment) =>
-        (role == LoadRole.Lead ? lead : follow).Estimate(segment, Demand(role, segment) ?? float.NaN, BucketMinutes);
+        (role == LoadRole.Lead ? lead : follow).Estimate(segment, Demand(role, segment) ?? float.NaN);
 }
 
 /// <summary>What the scores are made from.</summary>

@@ -104,7 +104,7 @@ internal sealed class ScoreKeeper(
 
         var lead = await history.ReadAsync(LoadMetric.Cpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
         var follow = await history.ReadAsync(LoadMetric.FollowerCpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
-        recent = new MeasuredLoad([], []) { RecentCpu = lead.Values, RecentFollowerCpu = follow.Values, BucketMinutes = ForecastInput.Bucket.TotalMinutes };
+        recent = new MeasuredLoad([], []) { RecentCpu = lead.Values, RecentFollowerCpu = follow.Values };
         recentUntil = until;
     }
 

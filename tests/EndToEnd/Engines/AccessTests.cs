@@ -200,7 +200,8 @@ public sealed class AccessTests
         Assert.Contains("+config|get. It reveals passwords.", output, StringComparison.Ordinal);
         foreach (var command in (string[])["CONFIG GET requirepass", "SLOWLOG GET", "ACL LIST", "GET k", "DUMP k", "MONITOR"])
         {
-            Assert.Contains("no permissions", $"{await cluster.A.RunAsync($"ACL DRYRUN shardconsole {command}")}", StringComparison.Ordinal);
+            var verdict = await cluster.A.RunAsync($"ACL DRYRUN shardconsole {command}");
+            Assert.Contains("no permissions", $"{verdict}", StringComparison.Ordinal);
         }
     }
 

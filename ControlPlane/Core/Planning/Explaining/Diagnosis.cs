@@ -73,7 +73,7 @@ internal static class Diagnosis
             before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit,
             isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
         {
-            Measured = isMeasured && subject is { IsNode: true, Resource: null }
+            Measured = (isMeasured || first == 0) && subject is { IsNode: true, Resource: null }
                 ? model.Members[subject.Owner].Use?.CpuMillicores / unit : null,
             IsLowerBound = kind == FindingKind.Saturation && model.Input.IsUrgent,
             FullAt = subject.Resource != NodeResource.Memory ? null

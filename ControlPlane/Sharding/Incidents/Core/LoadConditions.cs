@@ -54,7 +54,9 @@ internal sealed class LoadConditions(
             // An overload that wanders lasts on no server, and so is the cluster's.
             if (episode.Load >= PlanLimits.Full && episodes.Episodes.Any(other => Precedes(other, episode)))
             {
-                yield return Of(ConditionTable.Saturated, $"Saturation keeps moving, and is now on {name}") with { Subject = "" };
+                var moving = Of(ConditionTable.Saturated, "Saturation keeps moving") with { Subject = "" };
+                var began = $"It reached {name} at {Words.Time(episode.BeganAt, board.MadeAt)} UTC.";
+                yield return moving with { Evidence = began, Progress = IncidentText.Join($"It is now on {name}.", moving.Progress) };
             }
 
             if (isClusterFull || episode.Load > Far * board.ComfortZone)
@@ -84,8 +86,9 @@ internal sealed class LoadConditions(
             return $"Plan {plan.Id[..4]} is running to relieve it.";
         }
 
-        return resource == FindingResource.Cpu && episodes.Remedies.LastOrDefault(remedy => remedy.Surcharge > 0) is { } failed
-            ? $"The relief by plan {failed.Plan[..4]} has not lasted, so the next plan waits for longer. Request one to act now."
+        return resource == FindingResource.Cpu && episodes.Failures.FirstOrDefault() is { } failed
+            ? $"The relief by plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "did not last" : "is not proven yet")}, so the "
+                + "next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
             : "";
     }
 

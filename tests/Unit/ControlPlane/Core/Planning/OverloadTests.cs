@@ -149,6 +149,14 @@ public sealed class OverloadTests
         Assert.Equal(isOvertaken, WaitingPlan.IsOvertaken(Run(Input(0.2)).Plan!, Input(measured)));
     }
 
+    [Fact]
+    public void A_full_node_is_not_described_as_a_future_overload()
+    {
+        var cluster = new ClusterCase { Threshold = 2000, Use = n => new(n == 1 ? 1150 : 100, 0, 0, 0) }.With(1, 600, 550).With(2, 100);
+
+        Assert.Matches(@"^n1 is at 115\s%, and is predicted", Worded.Run(cluster.Plan(), new PlanningOptions()).Reason);
+    }
+
     private static double[] Segments(double total) => [.. Enumerable.Repeat(total / 20, 20)];
 
     private static ClusterCase Primaries(double first, double second, double third) =>

@@ -81,7 +81,7 @@ public sealed class EpisodeTests
     {
         var board = new ClusterCase().With(1, [200, .. Enumerable.Repeat(12.5, 40)]).With(2, 10).Board();
         var now = new LoadSample(TimeSpan.FromMinutes(1), board.Measured.Cpu, []);
-        var before = board.Measured with { Window = new([now with { Cpu = [keyBefore, .. now.Cpu[1..]] }, now], LoadWindow.DefaultLasting) };
+        var before = board.Measured with { Window = new([now with { Cpu = [keyBefore, .. now.Cpu[1..]] }, now], 2 * now.Span) };
         var plan = PlanWorld.Of("hot", 0);
         plan = plan with { Moves = [.. Enumerable.Range(0, 41).Select(segment => plan.Moves[0] with { Segment = new((ushort)segment) })] };
 
@@ -96,6 +96,15 @@ public sealed class EpisodeTests
     [InlineData(0.78, 60, 300)]
     public void A_lapsed_plan_for_a_mild_overload_counts_by_its_price(double load, double price, double surcharge) =>
         Assert.Equal(surcharge, new Remedy("abcd", default, price, ["n1"], Undo(), load, 400) { State = RemedyState.Lapsed }.Surcharge);
+
+    [Fact]
+    public void A_remedy_that_lasts_ends_the_surcharge_of_earlier_ones_only()
+    {
+        var lapsed = new Remedy("abcd", default, 2, ["n1"], Undo(), 1, 400) { State = RemedyState.Lapsed };
+        var lasted = lapsed with { State = RemedyState.Lasted };
+
+        Assert.Equal((0, 300), (new EpisodeLog([], [lapsed, lasted]).Surcharge, new EpisodeLog([], [lasted, lapsed]).Surcharge));
+    }
 
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
 
