@@ -87,8 +87,8 @@ internal sealed class LoadConditions(
         }
 
         return resource == FindingResource.Cpu && episodes.Failures.FirstOrDefault() is { } failed
-            ? $"The relief by plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "did not last" : "is not proven yet")}, so the "
-                + "next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
+            ? $"The relief by plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "did not last" : "is not proven yet")}, "
+                + "so the next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
             : "";
     }
 

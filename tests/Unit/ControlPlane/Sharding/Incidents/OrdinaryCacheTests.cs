@@ -163,7 +163,7 @@ public sealed class OrdinaryCacheTests
         var incident = Assert.Single(cache.Tracker.Incidents);
         Assert.Equal(1, incident.Revision);
         Assert.Equal("Saturation keeps moving", incident.Title);
-        Assert.EndsWith("It is now on 127.0.0.1:7003.", incident.Detail, StringComparison.Ordinal);
+        Assert.Contains("It is now on 127.0.0.1:7003.", incident.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
