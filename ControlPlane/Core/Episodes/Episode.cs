@@ -50,10 +50,7 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
 
     /// <summary>What remedies that did not last add to the price of the next one, anywhere in the cluster.</summary>
     internal double Surcharge =>
-        Failures.Sum(remedy => remedy.Surcharge) * Math.Max(1, Failures.Count(remedy => remedy.State == RemedyState.Lapsed));
-
-    /// <summary>The newest first. A remedy that lasts shows that moves pay again.</summary>
-    internal IEnumerable<Remedy> Failures => Remedies.Reverse().TakeWhile(r => r.State != RemedyState.Lasted).Where(r => r.Surcharge > 0);
+        Remedies.Sum(remedy => remedy.Surcharge) * Math.Max(1, Remedies.Count(r => r is { State: RemedyState.Lapsed, Surcharge: > 0 }));
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>
         Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);

@@ -97,15 +97,6 @@ public sealed class EpisodeTests
     public void A_lapsed_plan_for_a_mild_overload_counts_by_its_price(double load, double price, double surcharge) =>
         Assert.Equal(surcharge, new Remedy("abcd", default, price, ["n1"], Undo(), load, 400) { State = RemedyState.Lapsed }.Surcharge);
 
-    [Fact]
-    public void A_remedy_that_lasts_ends_the_surcharge_of_earlier_ones_only()
-    {
-        var lapsed = new Remedy("abcd", default, 2, ["n1"], Undo(), 1, 400) { State = RemedyState.Lapsed };
-        var lasted = lapsed with { State = RemedyState.Lasted };
-
-        Assert.Equal((0, 300), (new EpisodeLog([], [lapsed, lasted]).Surcharge, new EpisodeLog([], [lasted, lapsed]).Surcharge));
-    }
-
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
 
     private static ScoreBoard Board(double first) => new ClusterCase { Use = n => new(n == 1 ? first : 0, 0, 0, 0) }.Loaded(1, 1).Board();
