@@ -23,8 +23,8 @@ internal sealed class NodeServers(Operator console)
     }
 
     /// <summary>Freezes the last node until the others lead, kills it, and measures its return.</summary>
-    /// <param name="meanwhile">Runs during its absence.</param>
-    public async Task RestartAsync(Report report, string step, int users, Action<Server> meanwhile)
+    /// <param name="meanwhile">Runs during its absence, with the other nodes.</param>
+    public async Task RestartAsync(Report report, string step, int users, Func<List<Server>, Task> meanwhile)
     {
         var servers = await ServingAsync(3);
         int Led() => servers[0].Owners().Count(port => port == servers[^1].Port);
@@ -35,7 +35,7 @@ internal sealed class NodeServers(Operator console)
         {
             await Until.TrueAsync("the others lead", () => servers[0].Owners().All(port => port != 0 && port != servers[^1].Port));
             await Task.Delay(5000);
-            meanwhile(servers[0]);
+            await meanwhile(servers[..^1]);
         }
         finally
         {

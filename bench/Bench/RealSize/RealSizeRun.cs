@@ -8,7 +8,7 @@ internal sealed class RealSizeRun(Checkout checkout, double scale, Report report
 {
     private const double PrimaryBytes = 2.5e9, NodeBytes = 1e9, SmallClusterBytes = 150e6;
     private const int TenantKeys = 4_000_000, HashFields = 3_000_000;
-
+    private const int Restarts = 3;
     /// <summary>The remedy that the refusal of the tenant names, with a margin.</summary>
     private const int LongNodeTimeoutMs = 60_000;
 
@@ -38,9 +38,18 @@ internal sealed class RealSizeRun(Checkout checkout, double scale, Report report
         var servers = await nodes.ServingAsync(3);
         WriteUsers("our nodes", servers, NodeBytes);
         await ViralAsync(console, servers);
-        await report.MeasureAsync("leader transfer", servers, users, nodes.TransferAsync);
-        await nodes.RestartAsync(report, "return", users, _ => { });
-        await nodes.RestartAsync(report, "late return", users, seed => DataSet.WriteUsers(seed, users));
+        for (var round = 0; round < Restarts; round++)
+        {
+            await report.MeasureAsync("leader transfer", await nodes.ServingAsync(3), users, nodes.TransferAsync);
+            await nodes.RestartAsync(report, "return", users, _ => Task.CompletedTask);
+        }
+
+        // The checkpoints that follow a bulk write delay clients too, so they get a row of their own.
+        await nodes.RestartAsync(report, "late return", users, others =>
+        {
+            DataSet.WriteUsers(others[0], users);
+            return RestAsync("after a rewrite", others);
+        });
         await console.PostAsync("members");
         await FillAndDrainAsync(console, await nodes.ServingAsync(4));
     }
@@ -104,13 +113,15 @@ internal sealed class RealSizeRun(Checkout checkout, double scale, Report report
         WriteUsers($"{title}, a tenant of {keys:N0} keys, a hash of {fields:N0} fields", servers, SmallClusterBytes);
     }
 
+    private Task RestAsync(string step, List<Server> servers) => report.MeasureAsync(step, servers, users, async () =>
+    {
+        await Task.Delay(Operator.LeadIn);
+        return new Moved();
+    });
+
     private async Task ViralAsync(Operator console, List<Server> servers)
     {
-        await report.MeasureAsync("no move", servers, users, async () =>
-        {
-            await Task.Delay(Operator.LeadIn);
-            return new Moved();
-        });
+        await RestAsync("no move", servers);
         await report.MeasureAsync("viral keys", servers, users, () => ViralStep.RunAsync(console, servers, users));
     }
 
