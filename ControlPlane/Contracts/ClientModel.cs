@@ -44,6 +44,11 @@ internal sealed record ClientFigures(
 /// <summary>The figures of one interval.</summary>
 internal sealed record ClientSample(DateTimeOffset From, DateTimeOffset To, ClientFigures Figures)
 {
+    /// <summary>The key lookups behind the hit ratio.</summary>
+    internal double Lookups { get; init; }
+
+    internal StallEvidence? Evidence { get; init; }
+
     internal double Seconds => (To - From).TotalSeconds;
 }
 

@@ -4,9 +4,17 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Unit">The unit of its chart.</param>
 internal sealed record ClientFigure(string Name, string Unit, Func<ClientFigures, double?> Of)
 {
-    public string Text(ClientFigures? figures) => (figures is null ? null : Of(figures)) is not { } value ? Show.Nothing
-        : Unit == "ms" && value is > 0 and < 0.0995 ? $"{Show.Number(1000 * value)}\u00A0µs"
-        : Unit == "ms" ? Show.Duration(TimeSpan.FromMilliseconds(value)) : Unit == "size" ? Show.Bytes(value) : Show.Number(value);
+    /// <summary>Its worst values are the low ones.</summary>
+    public bool IsHighGood => Unit == "percent";
+
+    public string Text(ClientFigures? figures) => (figures is null ? null : Of(figures)) is not { } value ? Show.Nothing : Unit switch
+    {
+        "ms" when value is > 0 and < 0.0995 => $"{Show.Number(1000 * value)}\u00A0µs",
+        "ms" => Show.Duration(TimeSpan.FromMilliseconds(value)),
+        "size" => Show.Bytes(value),
+        "percent" => Show.Percent(value),
+        _ => Show.Number(value),
+    };
 }
 
 /// <summary>The figures of clients in the order in which they are shown.</summary>
@@ -18,7 +26,7 @@ internal static class ClientText
         new("p99", "ms", f => f.P99Ms), new("Errors/s", "rate", f => f.ErrorsPerSecond),
         new("Evictions/s", "rate", f => f.EvictionsPerSecond), new("Rejected connections/s", "rate", f => f.RejectedPerSecond),
         new("Replication lag", "size", f => f.ReplicationLagBytes), new("Round trip", "ms", f => f.RoundTripMs),
-        new("Longest round trip", "ms", f => f.MaxRoundTripMs),
+        new("Longest round trip", "ms", f => f.MaxRoundTripMs), new("Hit rate", "percent", f => f.HitRatio),
     ];
 
     /// <summary>The figures that at least one of the servers reports.</summary>

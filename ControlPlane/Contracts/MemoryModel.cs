@@ -39,6 +39,10 @@ internal enum MemoryKind
     /// <summary>Segments that one of our nodes is receiving, or retains for a rollback.</summary>
     [JsonStringEnumMemberName("copies")]
     Copies,
+
+    /// <summary>The keys that the server remembers for client-side caching.</summary>
+    [JsonStringEnumMemberName("tracking")]
+    Tracking,
 }
 
 /// <summary>One part of a server's memory. Prefixes and big keys are estimated; the server measures the others.</summary>
@@ -49,6 +53,9 @@ internal sealed record MemoryCause(MemoryKind Kind, long Bytes)
 
     /// <summary>The slot of a big key.</summary>
     public int? Slot { get; init; }
+
+    /// <summary>The mean size of a prefix's keys.</summary>
+    internal double? BytesPerKey { get; init; }
 
     /// <summary>Null unless it grows steadily.</summary>
     public double? BytesPerSecond { get; init; }
@@ -73,6 +80,6 @@ internal sealed record MemoryCause(MemoryKind Kind, long Bytes)
 internal sealed record MemoryExplanation(
     long UsedBytes, long? ResidentBytes, long? MaxMemoryBytes, long? ContainerBytes, IReadOnlyList<MemoryCause> Causes)
 {
-    /// <summary>When the present growth reaches the first limit; null without growth, or if that is more than a week away.</summary>
+    /// <summary>When the present growth reaches the first limit; null without growth, or if it is too young to tell.</summary>
     public DateTimeOffset? FullAt { get; init; }
 }

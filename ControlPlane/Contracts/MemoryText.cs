@@ -13,6 +13,7 @@ internal static class MemoryText
         MemoryKind.ClientBuffers => "client buffers",
         MemoryKind.Replication => "replication and log buffers",
         MemoryKind.Copies => "copies of migrations",
+        MemoryKind.Tracking => "the table of CLIENT TRACKING",
         MemoryKind.Scripts => "scripts and functions",
         MemoryKind.Fork => "pages copied for a fork",
         MemoryKind.Fragmentation => "fragmentation",
@@ -29,6 +30,7 @@ internal static class MemoryText
             "No move changes that. CLIENT LIST shows who does not read its replies (omem). Valkey and Redis have maxmemory-clients.",
         MemoryKind.Replication => "Check for a slow replica or disk, and on Valkey or Redis for a large repl-backlog-size.",
         MemoryKind.Copies => "They go when their rollback window ends. Finish the migrations to free them now.",
+        MemoryKind.Tracking => "No move changes that. Lower tracking-table-max-keys, or let the clients use BCAST.",
         MemoryKind.Scripts => "Pass values to scripts as arguments, and run SCRIPT FLUSH.",
         MemoryKind.Fork => "It ends with the save or sync. Leave room for it in the container.",
         MemoryKind.Fragmentation => "It counts for the container, not for maxmemory. On Valkey and Redis, turn on activedefrag.",
@@ -36,7 +38,8 @@ internal static class MemoryText
     };
 
     /// <summary>"78 MB", or "about 78 MB" for an estimate.</summary>
-    public static string Size(MemoryCause cause) => $"{(cause.Name is null ? "" : "about ")}{Words.Bytes(cause.Bytes)}";
+    public static string Size(MemoryCause cause) =>
+        $"{(cause is { Name: null, Kind: not MemoryKind.Tracking } ? "" : "about ")}{Words.Bytes(cause.Bytes)}";
 
     /// <summary>"+18 MB/min"; empty unless it grows.</summary>
     public static string Growth(MemoryCause cause) => cause.BytesPerSecond is { } rate ? $"+{Words.Bytes((long)(60 * rate))}/min" : "";

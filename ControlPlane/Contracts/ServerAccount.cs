@@ -67,7 +67,7 @@ internal sealed record CommandLoad(string Name, double Millicores)
 
     /// <summary>Stand for the server's own work.</summary>
     public const string Expiry = NodeWork.Expiry, Eviction = NodeWork.Eviction, Defrag = "(defrag)", Fork = "(fork)", Sync = "(sync)",
-        ClusterBus = "(cluster-bus)";
+        ClusterBus = "(cluster-bus)", PubSub = "(pubsub)";
 
     /// <summary>Stands for CPU that nothing explains.</summary>
     public const string Unexplained = "(unexplained)";
@@ -90,6 +90,9 @@ internal sealed record CostlyKey(KeyName Name, string? Command, long? Bytes, dou
 {
     /// <summary>A key of this size holds a server for about a millisecond when it is read whole.</summary>
     public const long BigBytes = 1 << 20;
+
+    /// <summary>One command on it has stalled the server.</summary>
+    public bool HasStalled { get; init; }
 
     public bool IsBig => Bytes >= BigBytes;
 }

@@ -6,7 +6,14 @@ namespace ShardConsole.Shared.Contracts;
 /// <param name="KeylessMicros">The bucket's CPU that belongs to no key, by command or by a name of <see cref="NodeWork"/>.</param>
 /// <param name="Slow">The costliest commands with a key that took a millisecond of CPU or more.</param>
 public sealed record NodeAccount(
-    IReadOnlyDictionary<string, long> KeylessMicros, IReadOnlyList<SlowWork> Slow, NodeMemory Memory, NodeKeys Keys, NodeClients Clients);
+    IReadOnlyDictionary<string, long> KeylessMicros, IReadOnlyList<SlowWork> Slow, NodeMemory Memory, NodeKeys Keys, NodeClients Clients)
+{
+    /// <summary>Null if it is unknown.</summary>
+    public NodeDisk? Disk { get; init; }
+}
+
+/// <summary>The file system of a node's data folder.</summary>
+public sealed record NodeDisk(long FreeBytes, long SizeBytes);
 
 /// <summary>The names of a node's work that is no command. They are on the wire, so never rename one.</summary>
 public static class NodeWork

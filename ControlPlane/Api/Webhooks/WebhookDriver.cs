@@ -105,9 +105,17 @@ internal sealed partial class WebhookDriver(
             return false;
         }
 
+        var isExtra = delivery.NextAt > time.GetUtcNow();
         var attempt = await sender.SendAsync(webhook, delivery, cancellation);
-        delivery.Attempts++;
         (delivery.Status, delivery.Error, delivery.TriedAt) = (attempt.Status, attempt.Error, time.GetUtcNow());
+        if (isExtra && !attempt.Taken)
+        {
+            // It does not count, or an incident would be given up within minutes.
+            await store.SaveAsync(delivery, cancellation);
+            return false;
+        }
+
+        delivery.Attempts++;
         var wait = attempt.Taken ? null : Backoff.Next(delivery.Attempts, attempt.Status, attempt.RetryAfter, random.NextDouble(), options);
         delivery.State = attempt.Taken ? WebhookStore.Delivered : wait is null ? WebhookStore.Failed : WebhookStore.Waiting;
         delivery.NextAt = delivery.TriedAt + wait;
@@ -129,6 +137,8 @@ internal sealed partial class WebhookDriver(
         var skill = forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead;
         return state.AnsweredAt is null ? null : new WebhookSight([.. down], skill, capacity?.Latest, plans?.Overload)
         {
+            DownFor = node =>
+                incidents?.HeldFor(ConditionTable.ServerDown, node) ?? incidents?.HeldFor(ConditionTable.ClusterUnreachable, "") ?? default,
             Missed = promises?.Missed,
             Silences = muted,
             HasPolicies = settings?.Now.Values.Policies.Any(policy => policy.Enabled) == true,

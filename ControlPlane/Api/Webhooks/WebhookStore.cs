@@ -55,17 +55,17 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             };
         }
 
-        if (sight is not null)
-        {
-            var (found, after) = EventFinder.Of(sight, memory, now, options);
-            events.AddRange(found);
-            memory = after;
-        }
-
+        var conditions = sight is null ? null : new ConditionEvents(sight, options, now);
+        events.AddRange(conditions?.New(memory.Open) ?? []);
         var waiting = events.Concat(memory.Open.Values.Select(i => i.Event)).Any(e => e.Kind == WebhookKinds.PlanProposed)
             ? await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).Select(p => p.Hash).ToListAsync(cancellation) : [];
-        bool? Holds(WebhookEvent e) =>
-            e.Incident is { } sent ? incidents?.Any(incident => incident.Id == sent.Id) : EventFinder.Holds(e, memory, sight, waiting);
+        bool? Holds(WebhookEvent e) => e.Kind switch
+        {
+            WebhookKinds.Incident => incidents?.Any(e.Incident!.HoldsIn),
+            WebhookKinds.PlanProposed => waiting.Contains(e.Plan),
+            WebhookKinds.ClusterStatus => memory.Status != ClusterStatus.Ok,
+            _ => conditions?.Holds(e),
+        };
         (events, var open) = OpenEvents.Track(events, memory.Open, Holds, now);
         var webhooks = await db.Webhooks.AsNoTracking().Where(w => w.Enabled).OrderBy(w => w.Id).ToListAsync(cancellation);
         var queued = 0;
@@ -80,7 +80,6 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             Subscriptions = webhooks.ToDictionary(webhook => webhook.Id, webhook => webhook.Events),
             Audit = read > 0 ? rows[read - 1].Id : memory.Audit,
             Open = open,
-            NeededPrimaries = open.ContainsKey(WebhookKinds.CapacityShort) ? memory.NeededPrimaries : 0,
         };
         var text = JsonSerializer.Serialize(memory, Json);
         if (events.Count == 0 && kept?.Value == text)
@@ -110,7 +109,9 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         foreach (var webhook in await db.Webhooks.AsNoTracking().Where(w => w.Enabled && (only == null || w.Id == only)).OrderBy(w => w.Id).ToListAsync(cancellation))
         {
             var head = await db.WebhookDeliveries.AsNoTracking().Where(d => d.WebhookId == webhook.Id && d.State == Waiting).OrderBy(d => d.Id).FirstOrDefaultAsync(cancellation);
-            if (head is not null && head.NextAt <= now)
+            if (head is not null && (head.NextAt <= now || (Backoff.MayHurry(head.Status, now - head.TriedAt)
+                && await db.WebhookDeliveries.AnyAsync(
+                    d => d.WebhookId == webhook.Id && d.State == Waiting && d.Kind == WebhookKinds.Incident, cancellation))))
             {
                 heads.Add((webhook, head));
             }

@@ -53,20 +53,23 @@ internal static class IncidentCommands
             Description = "A name from \"nodes\". Default: the whole cluster",
             Arity = ArgumentArity.ZeroOrOne,
         };
+        var flushes = new Option<bool>("--flushes") { Description = "Expect FLUSHALL and FLUSHDB, and silence nothing else" };
         var length = new Option<TimeSpan?>("--for")
         {
             Description = "How long, such as 30m or 2h",
             HelpName = "duration",
             Required = true,
-            CustomParser = result => WaitOptions.ParseDuration(result, "--for", TimeSpan.FromMinutes(Silence.MaxMinutes)),
+            CustomParser = result => WaitOptions.ParseDuration(
+                result, "--for", TimeSpan.FromMinutes(result.GetValue(flushes) ? Silence.MaxFlushMinutes : Silence.MaxMinutes)),
         };
         var (reason, id) = (Verb.Reason(required: true), new Argument<long>("id") { Description = "The silence's number" });
         verb.Add("add", "Silences a server or the cluster, as before maintenance.", async run =>
         {
             var minutes = (int)Math.Ceiling(run.Parsed.GetValue(length)!.Value.TotalMinutes);
-            var request = new SilenceRequest(run.Parsed.GetValue(server), minutes, run.Parsed.GetValue(reason));
+            var request = new SilenceRequest(
+                run.Parsed.GetValue(server), minutes, run.Parsed.GetValue(reason), run.Parsed.GetValue(flushes) ? true : null);
             return run.Report(await run.PostAsync("silences", request));
-        }).With(server, length, reason);
+        }).With(server, length, reason, flushes);
         verb.Add("end", "Ends a silence early.", async run =>
             run.Report(await run.Api.SendAsync(HttpMethod.Delete, $"silences/{run.Parsed.GetValue(id)}", null, run.Cancellation))).With(id);
         return verb.Runs(async run =>
@@ -74,7 +77,8 @@ internal static class IncidentCommands
             var json = await run.GetAsync("silences");
             run.Print.Result(json, () => run.Print.Table(
                 ["ID", "SERVER", "UNTIL", "BY", "REASON"],
-                json.Read<List<Silence>>().Select(s => new Cell[] { s.Id, s.Server ?? "all", s.Until, s.By, s.Reason })));
+                json.Read<List<Silence>>().Select(s =>
+                    new Cell[] { s.Id, s.Server ?? "all", s.Until, s.By, s.Flushes ? $"Flushes only: {s.Reason}" : s.Reason })));
             return ExitCodes.Ok;
         });
     }
@@ -89,6 +93,8 @@ internal static class IncidentCommands
         [
             ("Incident", $"{incident.Id}: {incident.Title}"), ("State", IncidentText.State(incident)), ("Severity", SeverityOf(incident)),
             ("Began", incident.Since), ("Ended", incident.ResolvedAt), ("Detail", incident.Detail),
+            .. incident.Conditions.Where(_ => incident.Conditions.Count > 1).Select(condition =>
+                ("Condition", new Cell($"{(Cell)condition.Since} {condition.Title}{(condition.EndedAt is null ? "" : " (ended)")}"))),
             .. report.Rises.Select(rise => ("Rose", new Cell($"{rise.Summary} at {(Cell)rise.PeakAt}"))),
             .. report.Causes.Select(cause => ("Cause", new Cell(cause))),
             .. report.Actions.Select(action => ("Done", new Cell($"{(Cell)action.At} {action.Title}"))),

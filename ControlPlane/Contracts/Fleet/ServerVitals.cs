@@ -22,5 +22,15 @@ internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringK
     /// <summary>It stores each write before the reply. Its keys are those of several shards, so they compare only with its own.</summary>
     public bool IsDurable { get; init; }
 
+    /// <summary>The keys that have expired since its start, or were found expired when it loaded.</summary>
+    public long ExpiredKeys { get; init; }
+
+    /// <summary>Null if the limit is unknown, as is the next.</summary>
+    public LimitUse? Connections { get; init; }
+
+    public LimitUse? DiskBytes { get; init; }
+
     public long PermanentKeys => Keys - ExpiringKeys;
 }
+
+internal sealed record LimitUse(long Used, long Limit);

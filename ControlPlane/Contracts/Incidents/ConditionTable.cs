@@ -75,6 +75,22 @@ internal static class ConditionTable
             + "On a node: `MISCONF`, or six seconds of `CLUSTERDOWN`, `TRYAGAIN` or `UNKNOWN`",
         "Follow the advice for that error.", isCritical: true);
 
+    public static readonly ConditionRule Stalls = Row("stalls", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 5, "a server leaves a probe unanswered for 2 s, or for 250 ms again and again for over a minute",
+        "Remove the cause. If it is unknown, check the server's host.");
+
+    public static readonly ConditionRule ErrorsRose = Row("errors-rose", CauseGroup.Availability, ClientHarm.None,
+        holdSeconds: 120, "the share of a server's commands that fail is ten points above its usual one",
+        "INFO errorstats has the error codes.");
+
+    public static readonly ConditionRule FullSyncs = Row("full-syncs", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 0, "within half an hour, a primary has served three more full syncs than it has replicas, and they go on",
+        "Raise the replicas' client-output-buffer-limit, and repl-backlog-size.", scope: ConditionScope.Roles);
+
+    public static readonly ConditionRule LimitNear = Row("limit-near", CauseGroup.Availability, ClientHarm.None,
+        holdSeconds: 30, "a server has 90 % of `maxclients`; or its connections, or a node's disk, are half used and rise to the limit",
+        "Stop the growth, or raise the limit.", clearMinutes: 2);
+
     public static readonly ConditionRule ReplicaErrors = Row("replica-errors", CauseGroup.Availability, ClientHarm.Risk,
         holdSeconds: 120, "a server without slots has just answered clients such an error, or `MASTERDOWN`",
         "Check its link to its primary.", scope: ConditionScope.Roles);
@@ -108,6 +124,10 @@ internal static class ConditionTable
     public static readonly ConditionRule CacheDisplaced = Row("cache-displaced", CauseGroup.Memory, ClientHarm.None,
         holdSeconds: 45, "under a `volatile-*` policy, data without a TTL grows, and fills the memory within four hours",
         "Find the writer, and give its keys a TTL or delete them.", clearMinutes: 2, item: "memory");
+
+    public static readonly ConditionRule HitsFell = Row("hits-fell", CauseGroup.Memory, ClientHarm.None,
+        holdSeconds: 150, "a server evicts, and its hit rate is ten points below its usual one",
+        "Find what fills the memory, or raise maxmemory.", clearMinutes: 2, item: "memory");
 
     public static readonly ConditionRule MemoryRunsOut = Row("memory-runs-out", CauseGroup.Memory, ClientHarm.None,
         holdSeconds: 60, "a server that does not evict is predicted to be full", "Raise its memory limit, add a node, or stop the growth.",
@@ -260,7 +280,7 @@ internal static class ConditionTable
         holdSeconds: 0, "a plan has just failed", "Read its page.", consequence: Consequence.None, clearMinutes: 30);
 
     public static readonly ConditionRule MigrationStalled = Row("migration-stalled", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 900, "running migrations copy nothing", "Resume or cancel them.", consequence: Consequence.None);
+        holdSeconds: 900, "running migrations copy nothing", "Resume or cancel them.");
 
     public static readonly ConditionRule ErrorRate = Row("error-rate", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 300, "over 1 % of a server's commands fail, and more than one a second", "Read INFO errorstats.",

@@ -31,6 +31,9 @@ internal sealed record Incident(long Id, CauseGroup Group, DateTimeOffset Opened
     /// <summary>The severity of that announcement.</summary>
     public IncidentSeverity AnnouncedSeverity { get; init; }
 
+    /// <summary>The key of the condition that it was about; null if version 0.4 made it.</summary>
+    public string? AnnouncedKey { get; init; }
+
     /// <summary>How often it opened again after it was resolved.</summary>
     public int Reopenings { get; init; }
 
@@ -43,7 +46,7 @@ internal sealed record Incident(long Id, CauseGroup Group, DateTimeOffset Opened
 
     public string Title => IncidentText.Title(Lead.Title, Lead.Subject, Current.Select(condition => condition.Subject));
 
-    public string Detail => IncidentText.Detail(this);
+    public string Detail => IncidentText.Detail(this, Lead);
 
     public IReadOnlyList<string> Servers =>
         [.. Conditions.Select(condition => condition.Subject).Where(name => name.Length > 0).Distinct()];
@@ -69,6 +72,12 @@ internal sealed record Incident(long Id, CauseGroup Group, DateTimeOffset Opened
     internal IEnumerable<IncidentCondition> Current => (Active.Any() ? Active : Conditions)
         .OrderBy(c => c.Silenced).ThenByDescending(c => c.Severity).ThenBy(c => ConditionTable.RankOf(c.Kind));
 
+    /// <summary>The condition that the story is about, even if it has ended: the table lists causes before their effects.</summary>
+    internal IncidentCondition Origin => Conditions.MinBy(c => (ConditionTable.RankOf(c.Kind), -(int)c.Severity, c.Since))!;
+
+    /// <summary>It is open only in case a condition returns.</summary>
+    internal bool IsRecovering => ResolvedAt is null && Active.All(condition => condition.GoneAt is not null);
+
     internal IncidentCondition Lead => Current.First();
 }
 
@@ -88,6 +97,9 @@ internal sealed record IncidentCondition(
 
     /// <summary>How often it went away and came back.</summary>
     public int Returns { get; init; }
+
+    /// <summary>When it was last seen, while it has to stay away for longer to end; otherwise null.</summary>
+    public DateTimeOffset? GoneAt { get; init; }
 
     public bool Silenced { get; init; }
 

@@ -3,6 +3,8 @@ namespace ShardConsole.ControlPlane.Contracts.Incidents;
 /// <summary>The sentences about an incident that webhooks, the console and the command line share.</summary>
 internal static class IncidentText
 {
+    public const string UnknownCause = "Cause unknown.";
+
     private const int MaxListed = 5;
 
     /// <summary>The leading condition's title, with the number of other servers.</summary>
@@ -12,16 +14,13 @@ internal static class IncidentText
         return others == 0 || subject.Length == 0 ? title : $"{title} ({others} more affected)";
     }
 
-    public static string Detail(Incident incident)
-    {
-        var lead = incident.Lead;
-        return Join(lead.Evidence, lead.Cause, lead.EndedAt is null ? lead.Progress : "", Others(incident), Recurrence(incident));
-    }
+    public static string Detail(Incident incident, IncidentCondition lead) =>
+        Join(lead.Evidence, lead.Cause, lead.EndedAt is null ? lead.Progress : "", Others(incident, lead), Recurrence(incident));
 
     /// <summary>Names the other subjects, the newest first, since a message about a worsening is about them.</summary>
-    public static string Others(Incident incident)
+    public static string Others(Incident incident, IncidentCondition lead)
     {
-        var titles = incident.Current.DistinctBy(c => c.Subject.Length > 0 ? c.Subject : c.Key).Skip(1)
+        var titles = incident.Current.Prepend(lead).DistinctBy(c => c.Subject.Length > 0 ? c.Subject : c.Key).Skip(1)
             .OrderByDescending(c => c.JoinedAt).Select(c => c.Title).ToList();
         if (titles.Count == 0)
         {
@@ -41,6 +40,18 @@ internal static class IncidentText
 
     public static string State(Incident incident) =>
         incident is { ResolvedAt: null, Silenced: true } ? "silenced" : Show.Word(incident.State);
+
+    /// <summary>The condition that began the story, and its worst effect.</summary>
+    public static string Happened(Incident incident)
+    {
+        var (origin, worst) = (incident.Origin, incident.Conditions.MaxBy(condition => condition.Severity)!);
+        var title = Title(origin.Title, origin.Subject, incident.Servers);
+        return Join($"{title}.", origin.Evidence, worst.Severity > origin.Severity ? $"Also: {worst.Title}." : "", Recurrence(incident));
+    }
+
+    /// <summary>Empty if no condition has a cause.</summary>
+    public static string Cause(Incident incident) =>
+        incident.Conditions.Prepend(incident.Origin).FirstOrDefault(condition => condition.Cause.Length > 0)?.Cause ?? "";
 
     public static string Join(params string[] sentences) => string.Join(' ', sentences.Where(sentence => sentence.Length > 0));
 }

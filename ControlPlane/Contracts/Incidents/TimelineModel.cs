@@ -9,12 +9,19 @@ namespace ShardConsole.ControlPlane.Contracts.Incidents;
 /// <param name="Memory">The highest reading, as a ratio of its limit.</param>
 /// <param name="LatencyMs">The mean round trip of a PING on Valkey and Redis; the p99 service time on ShardConsole's nodes.</param>
 internal sealed record ServerFigures(
-    string Server, double? Cpu, double? PeakCpu, double? Memory, double? LatencyMs, double? ErrorsPerSecond);
+    string Server, double? Cpu, double? PeakCpu, double? Memory, double? LatencyMs, double? ErrorsPerSecond)
+{
+    /// <inheritdoc cref="ClientFigures.HitRatio"/>
+    public double? HitRatio { get; init; }
+}
 
 /// <summary>One server's figures, with a value for each step. Null is a gap.</summary>
 internal sealed record ServerCurves(
     string Server, IReadOnlyList<double?> Cpu, IReadOnlyList<double?> PeakCpu, IReadOnlyList<double?> Memory,
-    IReadOnlyList<double?> LatencyMs, IReadOnlyList<double?> ErrorsPerSecond);
+    IReadOnlyList<double?> LatencyMs, IReadOnlyList<double?> ErrorsPerSecond)
+{
+    public IReadOnlyList<double?> HitRatio { get; init; } = [];
+}
 
 /// <remarks>Persisted by name.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<TimelineEventKind>))]
@@ -109,6 +116,10 @@ internal sealed record IncidentReport(
     Incident Incident, IReadOnlyList<FigureRise> Rises, ServerExplanation? Why, IReadOnlyList<TimelineEvent> Actions, bool? Helped,
     string Result)
 {
+    /// <summary>The main cause in one line.</summary>
+    internal string MainCause => Causes.Select(cause => $"The leading part then was {cause}").Prepend(IncidentText.Cause(Incident))
+        .FirstOrDefault(cause => cause.Length > 0) ?? "No further cause is known.";
+
     /// <summary>The causes in words, each with its size or its share of the CPU.</summary>
     internal IReadOnlyList<string> Causes => Incident.Group == CauseGroup.Memory
         ? [.. (Why?.Memory?.Causes ?? []).Select(c => $"{MemoryText.Size(c)}: {c.Summary} {MemoryText.Growth(c)}".TrimEnd())]

@@ -3,22 +3,16 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>The bytes that each segment held at a time; NaN where unknown.</summary>
 internal sealed record SizeSample(DateTimeOffset At, float[] Bytes);
 
-/// <summary>
-/// Extrapolates the growth of stored bytes. A shard grows if it grew in each of three consecutive intervals, so a bulk load or a move,
-/// which is a single step, does not count. Intervals of several lengths are tried, and each is trusted for a multiple of its own span.
-/// </summary>
+/// <summary>Extrapolates the stored bytes by the <see cref="Trend"/> of each shard, over intervals of several lengths.</summary>
 internal sealed class MemoryGrowth
 {
     /// <summary>The intervals at which sizes are sampled. The last reaches back a day.</summary>
     public static readonly IReadOnlyList<TimeSpan> Intervals =
         [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(20), TimeSpan.FromHours(8)];
 
-    public const int SamplesPerInterval = 3;
+    public const int SamplesPerInterval = Trend.Intervals;
 
-    /// <summary>Growth is expected to continue for this many times as long as it has been observed.</summary>
-    private const double Reach = 10;
-
-    private readonly Trend[] trends;
+    private readonly SegmentTrends[] trends;
 
     /// <param name="history">For each of the <see cref="Intervals"/>, its samples, oldest first. May be empty.</param>
     public MemoryGrowth(IReadOnlyList<IReadOnlyList<SizeSample>> history, SizeSample now, OwnedSegments owned) =>
@@ -40,36 +34,35 @@ internal sealed class MemoryGrowth
     }
 
     // Judged per shard, because the sizes of small segments are too noisy to show a trend.
-    private static Trend TrendOf(SizeSample[] samples, SizeSample dayAgo, OwnedSegments owned)
+    private static SegmentTrends TrendOf(SizeSample[] samples, SizeSample dayAgo, OwnedSegments owned)
     {
         var (first, now) = (samples[0], samples[^1]);
-        var rates = new double[owned.Map.SegmentCount];
+        var (rates, reach) = (new double[owned.Map.SegmentCount], TimeSpan.Zero);
         foreach (var shard in owned.Map.Shards)
         {
             int[] segments = [.. owned.Of(shard.Id).Where(s => Array.TrueForAll(samples, sample => IsKnown(sample, s)))];
             double Gain(SizeSample from, SizeSample to) => segments.Sum(s => (double)to.Bytes[s] - from.Bytes[s]);
 
-            double[] slopes = [.. samples.Zip(samples.Skip(1), (from, to) => Gain(from, to) / (to.At - from.At).TotalMinutes)];
 
             // A size that is no larger than a day ago is rising in a daily cycle.
             var isCycle = Array.TrueForAll(segments, s => IsKnown(dayAgo, s)) && Gain(dayAgo, now) < Gain(first, now) / 2;
-            if (isCycle || !Array.TrueForAll(slopes, slope => slope > 0))
+            if (isCycle || Trend.Of([.. samples.Select(sample => (sample.At, Gain(first, sample)))]) is not { } trend)
             {
                 continue;
             }
 
-            var slope = Math.Min(slopes[^1], slopes.Order().ElementAt(slopes.Length / 2));
+            (var slope, reach) = (60 * trend.PerSecond, trend.Reach);
             double Share(int segment) => Math.Max(0, (double)now.Bytes[segment] - first.Bytes[segment]);
 
             var total = segments.Sum(Share);
             Array.ForEach(segments, segment => rates[segment] = slope * Share(segment) / total);
         }
 
-        return new Trend(rates, Reach * (now.At - first.At).TotalMinutes);
+        return new SegmentTrends(rates, reach.TotalMinutes);
     }
 
     private static bool IsKnown(SizeSample sample, int segment) => segment < sample.Bytes.Length && float.IsFinite(sample.Bytes[segment]);
 
     /// <param name="Rates">Bytes per minute, per segment.</param>
-    private sealed record Trend(double[] Rates, double ReachMinutes);
+    private sealed record SegmentTrends(double[] Rates, double ReachMinutes);
 }

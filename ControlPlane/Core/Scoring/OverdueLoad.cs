@@ -100,11 +100,13 @@ internal sealed class OverdueLoad(LoadField field, MeasuredLoad measured, Predic
         var demand = DemandOf(segments);
         var level = segments.Sum(demand);
 
-        // A forecast that is several times too high now is no evidence of a gradual further rise.
-        double Ceiling(int step) => Math.Max(Same * height, level < Onset * height ? Sharp * forecast.Mean(step - 1) : 0);
+        // A forecast that is several times too high now is no evidence of a gradual further rise, until it has fallen.
+        var isFarOff = level < Onset * height;
+        double Ceiling(int step) => Math.Max(Same * height, isFarOff ? Sharp * forecast.Mean(step - 1) : 0);
         bool IsOverdue(int step) => step == 0 ? level < height : forecast.Mean(step) > level && forecast.Mean(step) <= Ceiling(step);
         for (var step = 0; step < field.StepCount && IsOverdue(step); step++)
         {
+            isFarOff &= step == 0 || Sharp * forecast.Mean(step) > height;
             var share = (float)Math.Min(1, level / forecast.Mean(step));
             foreach (var s in segments)
             {

@@ -43,8 +43,9 @@ internal sealed class AgentMeters(IFleet fleet, KeyGroupCache groups, ClientHist
         }
     }
 
-    public void AddProbe(NodeId node, TimeSpan took)
+    public void AddProbe(NodeId node, DateTimeOffset at, TimeSpan took)
     {
+        clients.AddProbe(node, at, took);
         lock (gate)
         {
             meters.GetValueOrDefault(node)?.AddProbe(took.TotalMilliseconds);

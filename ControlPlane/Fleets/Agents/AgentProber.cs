@@ -22,15 +22,21 @@ internal sealed partial class AgentProber(
     /// <summary>A port that is closed to the control plane is not tried more often.</summary>
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
 
+    // All nodes are probed at once, so that each can be judged by the others.
+    private TaskCompletionSource round = NewRound();
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private static TaskCompletionSource NewRound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private async Task WorkAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Period, time);
         using var punctuality = new Punctuality(time);
         var runs = new Dictionary<string, Task>();
-        while (await timer.WaitForNextTickAsync(stopping))
+        while (true)
         {
+            await Task.Delay(Period * (RandomNumberGenerator.GetInt32(50, 150) / 100.0), time, stopping);
+            Interlocked.Exchange(ref round, NewRound()).SetResult();
             await Task.WhenAll(runs.Values.Where(run => run.IsCompleted));
             runs = runs.Where(run => !run.Value.IsCompleted).ToDictionary();
             foreach (var node in fleet.State.Nodes.Where(node => node.Health == NodeHealth.Alive && !runs.ContainsKey(node.RunId)))
@@ -87,10 +93,10 @@ internal sealed partial class AgentProber(
 
             if (!isFirst && !punctuality.IsLate)
             {
-                meters.AddProbe(node.Id, punctuality.Running - sent);
+                meters.AddProbe(node.Id, time.GetUtcNow(), punctuality.Running - sent);
             }
 
-            await Task.Delay(Period * (RandomNumberGenerator.GetInt32(50, 150) / 100.0), time, stopping);
+            await round.Task.WaitAsync(stopping);
         }
     }
 

@@ -32,7 +32,15 @@ internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, I
     private Dictionary<string, Searches> servers = [];
 
     /// <summary>Why a server's hot keys cannot be named; null if nothing is known against it.</summary>
-    public string? WhyUnnamed(Server server) => servers.GetValueOrDefault(server.Id) is { } own ? own.Refusal ?? own.Crowded : null;
+    public string? WhyUnnamed(Server server)
+    {
+        if (IgnoresReads(server))
+        {
+            return "Under an LRM eviction policy, reads leave no trace on a key.";
+        }
+
+        return servers.GetValueOrDefault(server.Id) is { } own ? own.Refusal ?? own.Crowded : null;
+    }
 
     /// <summary>Starts the searches that are due.</summary>
     public async Task TurnAsync(ClusterView view, Func<Server, IReadOnlyList<BusySlot>> busiest, CancellationToken stopping)
@@ -50,7 +58,7 @@ internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, I
             }
 
             // A server does not update access times while it has a fork.
-            if (own.Running is null && own.PausedUntil <= view.At && !primary.Now!.Info.HasFork
+            if (own.Running is null && own.PausedUntil <= view.At && !primary.Now!.Info.HasFork && !IgnoresReads(primary)
                 && own.TakeDue(busiest(primary), view.At) is [_, ..] due)
             {
                 own.PausedUntil = view.At + (due.Sum(slot => slot.Keys) * PausePerKey);
@@ -58,6 +66,9 @@ internal sealed class HotKeyFinder(ClusterClient client, KeyGroupCache groups, I
             }
         }
     }
+
+    private static bool IgnoresReads(Server server) =>
+        server.Latest?.Info["maxmemory_policy"].EndsWith("lrm", StringComparison.Ordinal) == true;
 
     /// <summary>Returns why the server refused, or null.</summary>
     private async Task<string?> SearchAsync(ServerConnection server, ServerInfo info, List<BusySlot> slots, CancellationToken stopping)

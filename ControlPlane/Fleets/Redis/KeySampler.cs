@@ -56,7 +56,7 @@ internal sealed class KeySampler(
             var keys = await SlotKeys.SampleAsync(client.To(primary), due.Slot.Slot, due.Keys, ElementsPerKey);
             var sample = keys.ConvertAll(key => new SampledKey(KeyName.Of(key.Name), key.Bytes));
             sizes.Record(info, due.Slot, now, sample.ConvertAll(key => key.Bytes));
-            groups.Record(due.Slot.Slot, sample, due.Slot.Keys, info.Number("used_memory_dataset"));
+            groups.Record(due.Slot.Slot, sample, due.Slot.Keys, MemoryAccount.Dataset(info));
             slowLogs.Weigh(primary, due.Slot, sample, now);
         }
 

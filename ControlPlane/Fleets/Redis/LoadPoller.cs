@@ -43,7 +43,10 @@ internal sealed partial class LoadPoller(
         }
 
         var polled = view.Shards.SelectMany(s => s.Servers.Where(n => n.Now is not null).Select(n => (Shard: s, Server: n))).ToList();
-        meters = polled.ToDictionary(p => p.Server.Id, p => meters.GetValueOrDefault(p.Server.Id) ?? new ServerMeter(intake.LiveSeconds));
+
+        // A silent server keeps its meter, so that its next interval covers the silence.
+        meters = view.Shards.SelectMany(shard => shard.Servers)
+            .ToDictionary(s => s.Id, s => meters.GetValueOrDefault(s.Id) ?? new ServerMeter(intake.LiveSeconds));
         polls++;
         polled.ForEach(p => meters[p.Server.Id].Measure(p.Server.Now!, disturbed.Contains(p.Server.Id)));
         var sizes = polled.ToDictionary(p => p.Server.Id, p => keys.SizesOf(p.Server));
@@ -60,11 +63,12 @@ internal sealed partial class LoadPoller(
             }
         }
 
-        disturbed.Clear();
+        disturbed.IntersectWith(meters.Keys.Except(polled.Select(p => p.Server.Id)));
         await finder.TurnAsync(view, Busiest, cancellation);
         var stored = groups.Stored();
         polled.ForEach(p => meters[p.Server.Id].Memory.Add(MemoryAccount.Read(p.Server, [.. stored[p.Shard.Primary.Name]])));
-        var reports = meters.Where(m => m.Value.Report is not null).ToDictionary(m => m.Key, m => m.Value.Report!);
+        var reports = polled.Select(p => p.Server.Id).Where(id => meters[id].Report is not null)
+            .ToDictionary(id => id, id => meters[id].Report!);
         return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports, Busiest))
         {
             Servers = polled.ToDictionary(p => p.Server.Id, p => ReadingOf(p.Server, view.At)),
@@ -92,7 +96,7 @@ internal sealed partial class LoadPoller(
 
     private List<PriceQuote> PeersOf(Server server, ClusterView view) =>
     [
-        .. view.Servers.Where(peer => peer.Id != server.Id && peer.Line.IsPrimary == server.Line.IsPrimary)
+        .. view.Servers.Where(peer => peer.Id != server.Id && peer.Now is not null && peer.Line.IsPrimary == server.Line.IsPrimary)
             .Select(peer => meters.GetValueOrDefault(peer.Id)?.Quote).OfType<PriceQuote>(),
     ];
 

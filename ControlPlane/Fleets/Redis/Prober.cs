@@ -3,12 +3,14 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Times a PING to every server between the polls. A server's own figures lack the time in which a request waits for it.</summary>
-internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger<Prober> log) : BackgroundService
+internal sealed class Prober(RedisAccess access, ClientHistory clients, Punctuality punctuality, TimeProvider time, ILogger<Prober> log)
+    : BackgroundService
 {
     /// <summary>The mean time between two rounds, for up to a dozen servers and for more.</summary>
     private const int FewMs = 500, ManyMs = 1000;
@@ -20,16 +22,23 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
     private readonly RoundTrips trips = new();
     private readonly Silences silences = new();
     private readonly Dictionary<string, Task> watches = [];
-    private volatile (string Id, ServerConnection Connection)[] targets = [];
+    private Dictionary<(string Id, ServerAddress Address), ProbeConnection> connections = [];
+    private volatile (string Id, ProbeConnection Connection)[] targets = [];
     private volatile string[] watched = [];
 
     private ProbeTime Now => new(time.GetUtcNow(), punctuality.Running);
 
     /// <summary>Probes the servers that answered a poll, from now on.</summary>
-    public void Follow(ClusterView view, ClusterClient client)
+    public void Follow(ClusterView view)
     {
         var answered = view.Servers.Where(server => server.Now is not null).ToList();
-        targets = [.. answered.Where(server => server.Now!.PollError == PollError.None).Select(s => (s.Id, client.To(s)))];
+
+        // A silent server keeps its connection, on which the end of its stall will show.
+        var before = connections;
+        connections = view.Servers.Where(server => server.Latest is not null).ToDictionary(
+            server => (server.Id, server.Latest!.Address), s => before.GetValueOrDefault((s.Id, s.Latest!.Address)) ?? Connect(s));
+        targets = [.. answered.Where(s => s.Now!.PollError == PollError.None).Select(s => (s.Id, connections[(s.Id, s.Now!.Address)]))];
+        before.Values.Except(connections.Values).ToList().ForEach(connection => connection.Dispose());
         lock (gate)
         {
             // If no server answers, the link to them is the likelier cause.
@@ -76,7 +85,25 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
         }
     }
 
+    public override void Dispose()
+    {
+        base.Dispose();
+        connections.Values.ToList().ForEach(connection => connection.Dispose());
+    }
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private ProbeConnection Connect(Server server)
+    {
+        var node = server.NodeId;
+        return new ProbeConnection(server.Latest!.Address, access, punctuality, time, took =>
+        {
+            if (!punctuality.IsLate)
+            {
+                clients.AddProbe(node, time.GetUtcNow(), took);
+            }
+        });
+    }
 
     private async Task WatchAsync(string id, CancellationToken stopping)
     {
@@ -91,10 +118,10 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
         }
     }
 
-    private async Task<TimeSpan?> ProbeAsync(string id, ServerConnection connection)
+    private async Task<TimeSpan?> ProbeAsync(string id, ProbeConnection connection)
     {
         var sent = Now;
-        var (took, isAnswered) = await connection.PingAsync(time);
+        var (took, isAnswered) = await connection.PingAsync();
         lock (gate)
         {
             if (!isAnswered)

@@ -110,7 +110,7 @@ internal sealed partial class RedisFleetDriver(
         }
 
         await ForgetAsync(topology);
-        prober.Follow(view, client);
+        prober.Follow(view);
         clients.Record(view);
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
         if (withLoad)

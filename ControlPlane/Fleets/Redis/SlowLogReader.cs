@@ -52,6 +52,12 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
         }
     }
 
+    private static LoggedCommand Judge(LoggedCommand entry, ServerInfo? before, ServerInfo now) => entry with
+    {
+        IsStall = before is not null && entry.Amount / 1000.0 is >= ProbeWait.LeastMs and var ms
+            && StallCounters.Between(before, now).Blockers.Any(blocker => blocker.Command == entry.Command && 2 * blocker.Ms > ms),
+    };
+
     private async Task ReadAsync(Server server, DateTimeOffset now)
     {
         var (logs, info) = (servers[server.Id], server.Now!.Info);
@@ -63,11 +69,11 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
                 info.IsValkey && info.Release >= new Version(8, 1)
                     ? logs.Large.ReadAsync(count => connection.AskAsync("COMMANDLOG", "GET", count, "large-reply"), info, now)
                     : Task.FromResult<List<(LoggedCommand Entry, double Times)>>([]));
-            var (slow, large) = (read[0], read[1]);
+            var (slow, large) = (read[0].ConvertAll(found => (Entry: Judge(found.Entry, logs.Info, info), found.Times)), read[1]);
             var elapsed = now - logs.At;
             logs.Found.Add(
                 slow, large, Math.Max(1, elapsed.TotalMilliseconds), 1 - Math.Exp(-elapsed.TotalSeconds / options.LiveSeconds), now);
-            logs.At = now;
+            (logs.At, logs.Info) = (now, info);
 
             // A replica would redirect the question.
             var keys = slow.Concat(large).Select(found => found.Entry).Where(entry => entry is { Key: not null, IsCut: false })
@@ -98,6 +104,8 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
         public Cursor Large { get; } = new();
 
         public DateTimeOffset At { get; set; }
+
+        public ServerInfo? Info { get; set; }
 
         public DateTimeOffset WeighFrom { get; set; }
     }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Load.Clients.Core;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Load.Clients;
@@ -12,6 +13,7 @@ internal sealed class ClientHistory
 
     private readonly Lock gate = new();
     private readonly Dictionary<NodeId, Queue<ClientSample>> samples = [];
+    private readonly ProbeLog probes = new();
     private DateTimeOffset sweptAt;
 
     /// <summary>The oldest first.</summary>
@@ -20,6 +22,24 @@ internal sealed class ClientHistory
         lock (gate)
         {
             return samples.GetValueOrDefault(node)?.ToArray() ?? [];
+        }
+    }
+
+    /// <inheritdoc cref="ProbeLog.Waits"/>
+    public ILookup<NodeId, ProbeWait> Waits()
+    {
+        lock (gate)
+        {
+            return probes.Waits();
+        }
+    }
+
+    /// <inheritdoc cref="ProbeLog.Add"/>
+    public void AddProbe(NodeId node, DateTimeOffset at, TimeSpan took)
+    {
+        lock (gate)
+        {
+            probes.Add(node, at, took.TotalMilliseconds);
         }
     }
 

@@ -221,11 +221,14 @@ internal sealed class PlanStore(
     }
 
     /// <summary>Keeps what became of a move, with its row of the audit where there is one.</summary>
-    public async Task SaveMoveAsync(PlanMoveRow move, AuditEntry? entry, CancellationToken cancellation)
+    public Task SaveMoveAsync(PlanMoveRow move, AuditEntry? entry, CancellationToken cancellation) =>
+        SaveMoveWithAsync(move, entry is null ? [] : [entry], cancellation);
+
+    public async Task SaveMoveWithAsync(PlanMoveRow move, AuditEntry[] entries, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         db.PlanMoves.Update(move);
-        await audit.SaveWithAsync(db, entry is null ? [] : [entry], cancellation);
+        await audit.SaveWithAsync(db, entries, cancellation);
         Tell();
     }
 

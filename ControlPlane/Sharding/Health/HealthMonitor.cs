@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -9,8 +10,8 @@ namespace ShardConsole.ControlPlane.Sharding.Health;
 
 /// <summary>Publishes the cluster's health and logs each change. It needs no database, so it works while the disk is full.</summary>
 internal sealed partial class HealthMonitor(
-    IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log, Punctuality? punctuality = null,
-    DataFolder? folder = null) : BackgroundService
+    IFleet fleet, ClientHistory clients, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log,
+    Punctuality? punctuality = null, DataFolder? folder = null) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
@@ -49,7 +50,7 @@ internal sealed partial class HealthMonitor(
         var (state, before) = (fleet.State, current);
         var isResponding = time.GetUtcNow() - state.AnsweredAt <= TimeSpan.FromSeconds(options.AliveSeconds)
             || (!before.IsTotalOutage && before.IsKnown && punctuality?.Excuses() == true);
-        var seen = HealthCheck.Of(state, fleet.Capabilities, isResponding);
+        var seen = HealthCheck.Of(state, fleet.Capabilities, isResponding, StallsOf(state));
         var notifies = history.Observe(seen, time.GetElapsedTime(started ??= time.GetTimestamp()));
         conditions = seen.Conditions;
         current = history.Current;
@@ -66,6 +67,14 @@ internal sealed partial class HealthMonitor(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private List<Condition> StallsOf(FleetState state)
+    {
+        var waits = clients.Waits();
+        var found = state.Nodes.Where(node => waits.Contains(node.Id))
+            .Select(node => StallConditions.Of(node, state, waits[node.Id], clients.Of(node.Id), time.GetUtcNow()));
+        return [.. found.OfType<Condition>()];
+    }
 
     private async Task WorkAsync(CancellationToken stopping)
     {

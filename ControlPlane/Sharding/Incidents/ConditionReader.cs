@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
@@ -22,7 +23,7 @@ internal sealed partial class ConditionReader(
     IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
     SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime,
     EpisodeStore episodes, AdvisoryReader advisories, ILogger<ConditionReader> log, ICapacityQueries capacity, IPromises promises,
-    IScalingStatus scaling, ConfigurationStatus configuration)
+    IScalingStatus scaling, ConfigurationStatus configuration, ClientHistory clients)
 {
     /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
     private const int RecentSteps = 200;
@@ -33,9 +34,12 @@ internal sealed partial class ConditionReader(
     /// <summary>The real time after a start in which trends and jobs may not have found their conditions again.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(2);
 
+    private static readonly ConditionRule[] NeedPast = [ConditionTable.Stalls, ConditionTable.LimitNear, ConditionTable.FullSyncs];
+
     private readonly long started = realTime.GetTimestamp();
     private readonly ChangeGate gate = new(realTime);
-    private readonly CacheDisplacement displacement = new();
+    private readonly LimitConditions limits = new();
+    private readonly ClientConditions symptoms = new();
     private IReadOnlyList<StoredPlan> known = [];
     private int knownVersion = -1;
     private List<Condition> periodic = [];
@@ -46,7 +50,11 @@ internal sealed partial class ConditionReader(
         if (gate.Opens(plans.Version))
         {
             await ReadPlansAsync(cancellation);
-            periodic = [.. OfLoad(state), .. advisories.Read(state)];
+            periodic =
+            [
+                .. OfLoad(state), .. advisories.Read(state), .. limits.Observe(state, terms.Current),
+                .. state.Nodes.SelectMany(node => symptoms.Observe(node, clients.Of(node.Id), realTime.GetUtcNow())),
+            ];
         }
 
         var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;
@@ -84,7 +92,8 @@ internal sealed partial class ConditionReader(
             return true;
         }
 
-        return condition.Group != CauseGroup.Availability && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
+        var needsPast = condition.Group != CauseGroup.Availability || NeedPast.Contains(condition.Rule);
+        return needsPast && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
     }
 
     private Condition WithContext(Condition condition) => condition.Rule == ConditionTable.MemoryFull
@@ -101,7 +110,6 @@ internal sealed partial class ConditionReader(
         return
         [
             .. scores.Newest is { } board ? new LoadConditions(state, board, episodes.Log, relief, terms.Current, HotKeyOf).Find() : [],
-            .. displacement.Observe(state, terms.Current),
             .. PlanConditions.OfPlans(known.Where(plan => !IsLeftToPolicy(plan)), state),
             .. current.Where(plan => plan.State == PlanState.Failed).Select(_ => AdvisoryConditions.OfFailedPlan()),
             .. relief.IsGrowthPlanned || relief.IsGrowing ? [] : ofSize,

@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents;
 
@@ -31,6 +32,7 @@ internal sealed partial class IncidentMonitor(
     private volatile IReadOnlyList<Incident>? stored;
     private volatile IReadOnlyList<NeedsYou> items = [];
     private volatile IReadOnlyList<LastingCondition> lasting = [];
+    private volatile Dictionary<string, TimeSpan> durations = [];
 
     /// <summary>Raised when <see cref="ActionItems"/> has changed. Handlers must not block.</summary>
     public event Action? Changed;
@@ -45,6 +47,10 @@ internal sealed partial class IncidentMonitor(
 
     /// <inheritdoc cref="IncidentTracker.ActionItems"/>
     public IReadOnlyList<NeedsYou> ActionItems => items;
+
+    /// <summary>The real time for which a condition has held without a break; null if it does not hold.</summary>
+    public TimeSpan? HeldFor(ConditionRule rule, string subject) =>
+        durations.TryGetValue(rule.On(subject, "", "").Key, out var held) ? held : null;
 
     public async Task ObserveAsync(CancellationToken cancellation)
     {
@@ -110,6 +116,11 @@ internal sealed partial class IncidentMonitor(
         _ => new Outcome("conflict", $"Incident {id} lost no data, and ends when its cause does. To mute it, add a silence."),
     };
 
+    private static ILookup<string, ShardId> ShardsOf(FleetState state) => state.Map.Shards
+        .SelectMany(shard => shard.Replicas, (shard, node) => (Shard: shard.Id, Node: node))
+        .Join(state.Nodes, copy => copy.Node, node => node.Id, (copy, node) => (node.Member.Name, copy.Shard))
+        .ToLookup(copy => copy.Name, copy => copy.Shard);
+
     private async Task WorkAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Period, realTime);
@@ -133,18 +144,20 @@ internal sealed partial class IncidentMonitor(
     private async Task StepAsync(IncidentTracker incidents, CancellationToken cancellation)
     {
         var (holding, muted) = (await conditions.ReadAsync(cancellation), await silences.ListAsync(cancellation));
-        (var losses, marks) = DataLoss.Find(marks, fleet.State);
+        (var losses, marks) = DataLoss.Find(marks, fleet.State, muted);
         var elapsed = observedAt is { } last ? realTime.GetElapsedTime(last) : TimeSpan.Zero;
         observedAt = realTime.GetTimestamp();
         var seen = new Observation(clock.GetUtcNow(), elapsed < LongestStep ? elapsed : LongestStep, [.. losses, .. holding])
         {
             ClockFactor = clock.CurrentFactor,
             Silences = muted,
+            Shards = holding.Count == 0 ? null : ShardsOf(fleet.State),
             IsUnknown = conditions.IsUnknown,
         };
         incidents.Observe(seen);
         open = [.. incidents.Open];
         lasting = incidents.Lasting(seen);
+        durations = incidents.Durations(seen);
         await SaveAsync(incidents, cancellation);
 
         var before = items;

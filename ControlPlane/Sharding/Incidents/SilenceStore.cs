@@ -7,7 +7,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents;
 
-/// <summary>Stores at most one silence for each server, and one for the cluster.</summary>
+/// <summary>Stores at most one silence for each server, and one for the cluster, and as many for flushes.</summary>
 internal sealed class SilenceStore(IDbContextFactory<ControlPlaneDb> databases, AuditTrail audit, IFleet fleet, TimeProvider realTime)
     : ISilences, IDisposable
 {
@@ -30,9 +30,11 @@ internal sealed class SilenceStore(IDbContextFactory<ControlPlaneDb> databases, 
             return new Outcome("invalid", $"server: There is no server \"{request.Server}\". Use a name from the list of nodes.");
         }
 
-        if (request.Minutes is not (>= 1 and <= Silence.MaxMinutes and var minutes))
+        var flushes = request.Flushes == true;
+        var (most, period) = flushes ? (Silence.MaxFlushMinutes, "year") : (Silence.MaxMinutes, "week");
+        if (request.Minutes is not (>= 1 and var minutes) || minutes > most)
         {
-            return new Outcome("invalid", $"minutes: {request.Minutes ?? 0} is outside 1..{Silence.MaxMinutes}, which is a week.");
+            return new Outcome("invalid", $"minutes: {request.Minutes ?? 0} is outside 1..{most}, which is a {period}.");
         }
 
         if (request.Reason?.Trim() is not { Length: > 0 and <= MaxReason } reason)
@@ -43,8 +45,12 @@ internal sealed class SilenceStore(IDbContextFactory<ControlPlaneDb> databases, 
         return await WithStoredAsync(
             async (db, stored) =>
             {
-                var silence = new Silence(stored.LastId + 1, node?.Member.Name, realTime.GetUtcNow().AddMinutes(minutes), by, reason);
-                var next = new Stored(silence.Id, [.. Unexpired(stored).Where(other => other.Server != silence.Server), silence]);
+                var silence = new Silence(stored.LastId + 1, node?.Member.Name, realTime.GetUtcNow().AddMinutes(minutes), by, reason)
+                {
+                    Flushes = flushes,
+                };
+                var others = Unexpired(stored).Where(other => (other.Server, other.Flushes) != (silence.Server, flushes));
+                var next = new Stored(silence.Id, [.. others, silence]);
                 await SaveAsync(db, next, new AuditEntry(by, "silence-added", SubjectOf(silence), $"{reason} (until {silence.Until:u})"));
                 return new Outcome(null, $"Silence {silence.Id} covers {SubjectOf(silence)} until {silence.Until:u}.", $"{silence.Id}");
             },
@@ -69,7 +75,7 @@ internal sealed class SilenceStore(IDbContextFactory<ControlPlaneDb> databases, 
 
     public void Dispose() => one.Dispose();
 
-    private static string SubjectOf(Silence silence) => silence.Server ?? "the cluster";
+    private static string SubjectOf(Silence silence) => (silence.Flushes ? "flushes of " : "") + (silence.Server ?? "the cluster");
 
     private List<Silence> Unexpired(Stored stored) => [.. stored.Silences.Where(silence => silence.Until > realTime.GetUtcNow())];
 

@@ -12,15 +12,12 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>Records the shard map as the cluster shows it, so that failovers and other tools' moves count like our own.</summary>
 internal sealed partial class MapRecorder(
     IFleet fleet, MapStore store, PlanStore plans, HistoryOptions options, ModelClock clock, TimeProvider realTime,
-    ILogger<MapRecorder> log) : BackgroundService, IMapHistory
+    FleetOptions polls, ILogger<MapRecorder> log) : BackgroundService, IMapHistory
 {
     /// <summary>All versions are in memory. Beyond this number, the oldest tenth is dropped before its retention ends.</summary>
     private const int MaxVersions = 200_000;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>The real time without an observation from which the map counts as unknown.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(15);
 
     /// <summary>The real time between two writes while the map does not change. A crash adds up to this much to its gap.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(10);
@@ -32,6 +29,9 @@ internal sealed partial class MapRecorder(
 
     /// <inheritdoc/>
     public MapTimeline Timeline => recorded ?? MapTimeline.Assuming(MapObservation.SnapshotOf(fleet.State, null));
+
+    /// <summary>The real time without an observation from which the map counts as unknown.</summary>
+    private TimeSpan Grace => TimeSpan.FromSeconds(Math.Max(15, Math.Max(polls.AliveSeconds, 2 * polls.PollMs / 1000.0)));
 
     /// <summary>Compares the cluster with the record. One caller at a time.</summary>
     public async Task ObserveAsync(CancellationToken cancellation)

@@ -346,7 +346,12 @@ internal sealed partial class RolloutDriver(
         var action = outcome == MoveOutcome.Done || MoveOutcome.IsFailure(outcome) ? "move-ended" : outcome == MoveOutcome.RolledBack ? "move-rolled-back" : "move-spared";
         var what = plan.Plan.TransferOf(row.Number) is { } t ? $"leadership of {t.Shard}" : plan.Plan.ReplacementOf(row.Number) is { } r ? $"replica of {r.Shard}" : $"migration {row.MigrationId}";
         var why = WhyCancelled(plan, row) is { } words ? $" ({words})" : "";
-        await plans.SaveMoveAsync(row, new AuditEntry(By, action, $"move {row.Number}", $"{what}: {outcome}{why}", plan.Id), cancellation);
+        var entry = new AuditEntry(By, action, $"move {row.Number}", $"{what}: {outcome}{why}", plan.Id);
+
+        // A refused plan ends all its moves at once, and none of them has failed.
+        var hasFailed = MoveOutcome.IsFailure(outcome)
+            && (plan.Plan.TransferOf(row.Number) is null ? row.MigrationId != 0 : row.StartedAt is not null);
+        await plans.SaveMoveWithAsync(row, hasFailed ? [entry, entry with { Action = "move-failed" }] : [entry], cancellation);
     }
 
     private string? WhyCancelled(StoredPlan plan, PlanMoveRow row) =>

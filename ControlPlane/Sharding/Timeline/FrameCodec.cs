@@ -8,16 +8,12 @@ namespace ShardConsole.ControlPlane.Sharding.Timeline;
 /// <summary>Compressed JSON with three significant digits. More digits would be noise, which does not compress.</summary>
 internal static class FrameCodec
 {
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        IgnoreReadOnlyProperties = true,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Converters = { new RoundingConverter() },
-    };
+    private static readonly JsonSerializerOptions Json = OptionsFor("G3"), Exact = OptionsFor("G9");
 
-    public static byte[] Pack<T>(T value)
+    /// <param name="isFinal">No reading will be merged into it. Until then, rounding would swallow each one's small effect.</param>
+    public static byte[] Pack<T>(T value, bool isFinal = true)
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(value, Json);
+        var json = JsonSerializer.SerializeToUtf8Bytes(value, isFinal ? Json : Exact);
         var packed = new byte[BrotliEncoder.GetMaxCompressedLength(json.Length)];
         return BrotliEncoder.TryCompress(json, packed, out var length, quality: 5, window: 18)
             ? packed[..length] : throw new InvalidOperationException("Brotli exceeded its own maximum length.");
@@ -38,12 +34,19 @@ internal static class FrameCodec
         }
     }
 
-    private sealed class RoundingConverter : JsonConverter<double>
+    private static JsonSerializerOptions OptionsFor(string format) => new()
+    {
+        IgnoreReadOnlyProperties = true,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Converters = { new RoundingConverter(format) },
+    };
+
+    private sealed class RoundingConverter(string format) : JsonConverter<double>
     {
         public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             reader.TokenType == JsonTokenType.Null ? double.NaN : reader.GetDouble();
 
         public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) =>
-            writer.WriteRawValue(double.IsFinite(value) ? value.ToString("G3", CultureInfo.InvariantCulture) : "null", true);
+            writer.WriteRawValue(double.IsFinite(value) ? value.ToString(format, CultureInfo.InvariantCulture) : "null", true);
     }
 }

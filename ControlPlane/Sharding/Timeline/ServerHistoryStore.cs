@@ -32,7 +32,8 @@ internal sealed partial class ServerHistoryStore(
                 var merged = step.Where(frame => !(frame.To <= stored?.To)).Prepend(stored).OfType<ServerFrame>()
                     .Aggregate((earlier, later) => earlier.Then(later));
                 row ??= db.Add(new ServerHistoryRow { Minutes = minutes, Start = step.Key }).Entity;
-                (row.Figures, row.Causes, row.MayNameKeys) = (FrameCodec.Pack(merged), FrameCodec.Pack(merged.Causes), !intake.NoKeyNames);
+                row.Figures = FrameCodec.Pack(merged, isFinal: merged.To >= step.Key.AddMinutes(minutes));
+                (row.Causes, row.MayNameKeys) = (FrameCodec.Pack(merged.Causes), !intake.NoKeyNames);
             }
         }
 

@@ -113,7 +113,10 @@ internal sealed class TimelineReader(
 
     private static ServerCurves CurvesOf(string server, ServerFigures?[] steps) => new(
         server, Array.ConvertAll(steps, s => s?.Cpu), Array.ConvertAll(steps, s => s?.PeakCpu), Array.ConvertAll(steps, s => s?.Memory),
-        Array.ConvertAll(steps, s => s?.LatencyMs), Array.ConvertAll(steps, s => s?.ErrorsPerSecond));
+        Array.ConvertAll(steps, s => s?.LatencyMs), Array.ConvertAll(steps, s => s?.ErrorsPerSecond))
+    {
+        HitRatio = Array.ConvertAll(steps, s => s?.HitRatio),
+    };
 
     private List<TimelineGap> GapsOf(List<ServerFrame> frames, DateTimeOffset from, DateTimeOffset to)
     {

@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Hosting.Admin;
+using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Redis.Commands;
@@ -10,7 +11,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>Gathers the <see cref="NodeAccount"/> from counters that the node keeps anyway. One caller at a time.</summary>
-internal sealed class AccountReader(NodeHost host, ClientServices clients, NodeOptions options)
+internal sealed class AccountReader(NodeHost host, ClientServices clients, NodeHealthMonitor health, NodeOptions options)
 {
     private const int MostNamed = 8;
 
@@ -35,7 +36,10 @@ internal sealed class AccountReader(NodeHost host, ClientServices clients, NodeO
             new NodeClients(
                 calls.Sum(call => call.Calls), (long)calls.Sum(call => call.Micros), stats.Hits, stats.Misses,
                 clients.Observer.Errors.Read().ToDictionary(), stats.Rejected, clients.Options.MaxClients,
-                options.TlsCertificate.Length > 0));
+                options.TlsCertificate.Length > 0))
+        {
+            Disk = health.Disk is { } disk ? new NodeDisk(disk.FreeBytes, disk.SizeBytes) : null,
+        };
     }
 
     // Without the segments' locks, which a long command can hold: each counter is one word.

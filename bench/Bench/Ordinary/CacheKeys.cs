@@ -16,7 +16,7 @@ internal sealed class CacheKeys(int seed)
     /// <summary>Enough that nearly every segment has one.</summary>
     public const int CounterCount = 4096;
 
-    public const int Posts = 3, Counters = 5, Jobs = 6;
+    public const int Posts = 3, Counters = 5, Jobs = 6, Pages = 7, Visits = 8;
 
     private const int Hour = 3600;
     private const int HotSeconds = 1800;
@@ -27,7 +27,7 @@ internal sealed class CacheKeys(int seed)
 
     /// <summary>
     /// The first five follow the published statistics of clusters 4, 19, 25, 29 and 34 in twitter/cache-trace. Counters reveal lost
-    /// writes, and jobs are the leak.
+    /// writes, and jobs are the leak. Pages make the size drift, beside a trickle of visits that never expire.
     /// </summary>
     public static IReadOnlyList<KeyFamily> Families { get; } =
     [
@@ -38,6 +38,8 @@ internal sealed class CacheKeys(int seed)
         new("item:", 3.40, 1.14, 322, 0.06, [10 * Hour]),
         new("count:", 0.4, 0, 0, 1, []),
         new("job:", 0, 0, 16_000, 1, []),
+        new("page:", 0, 0, 8000, 1, [180]),
+        new("visits:", 0, 0, 0, 1, []),
     ];
 
     /// <summary>The writes that fill the cache. A key that lives for minutes exists only while clients write it.</summary>
@@ -62,7 +64,7 @@ internal sealed class CacheKeys(int seed)
             return ["GET", name];
         }
 
-        if (request.Tenant == Counters)
+        if (request.Tenant is Counters or Visits)
         {
             return ["INCR", name];
         }

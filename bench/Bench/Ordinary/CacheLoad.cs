@@ -26,6 +26,7 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
     private const int Reference = CacheCluster.Shards;
     private const double ReferenceRate = 400;
     private const double TimeoutSeconds = 1;
+    private const double PagesPerSecond = 15, DriftSeconds = 900, VisitsPerSecond = 50 / 60.0;
 
     private readonly CacheKeys keys = new(settings.Seed);
     private readonly Random random = new(settings.Seed);
@@ -33,7 +34,7 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
     private readonly List<(PoolConnection Connection, CacheServer Server)> busy = [];
     private readonly Native.PollEntry[] polled = new Native.PollEntry[PoolSize * (Reference + 1)];
     private volatile bool stopping;
-    private int jobs;
+    private int jobs, pages, visits;
 
     public Traffic Traffic { get; set; } = new();
 
@@ -101,6 +102,17 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
         for (var left = Arrivals(traffic.JobsPerSecond); left > 0; left--)
         {
             Route(new Request(now, CacheKeys.Jobs, jobs++, IsWrite: true));
+        }
+
+        var pageRate = PagesPerSecond * (1 + Math.Sin(settings.Seed + (Math.Tau * now / DriftSeconds)));
+        for (var left = Arrivals(pageRate * Math.Min(1, traffic.Level)); left > 0; left--)
+        {
+            Route(new Request(now, CacheKeys.Pages, pages++, IsWrite: true));
+        }
+
+        for (var left = Arrivals(VisitsPerSecond); left > 0; left--)
+        {
+            Route(new Request(now, CacheKeys.Visits, visits++, IsWrite: true));
         }
 
         for (var left = Arrivals(ReferenceRate); left > 0; left--)

@@ -59,6 +59,16 @@ internal sealed class CacheServer(string name, OrdinarySettings settings, bool i
         Dispose();
     }
 
+    /// <summary>Stops the process for a time. The quota is lifted meanwhile, since it may work by signals too.</summary>
+    public async Task FreezeAsync(TimeSpan length)
+    {
+        quota?.Dispose();
+        Native.Signal(processId, Native.SigStop);
+        await Task.Delay(length);
+        Native.Signal(processId, Native.SigCont);
+        Limit();
+    }
+
     public List<string> Query(params string[] words)
     {
         using var pipe = new RespPipe(Port);

@@ -6,7 +6,7 @@ namespace ShardConsole.Bench;
 internal static class Troubles
 {
     private const double LimitSeconds = 300;
-    private const double OutageLimitSeconds = 30;
+    private const double OutageLimitSeconds = 30, StallLimitSeconds = 180;
 
     /// <summary>A trouble goes on after its message, so that a second incident for it would show.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(20);
@@ -19,6 +19,7 @@ internal static class Troubles
         new("replica-down", PhaseStage.Trouble, ReplicaDownAsync),
         new("outage", PhaseStage.Outage, OutageAsync),
         new("leak", PhaseStage.Leak, LeakAsync),
+        new("stalls", PhaseStage.Trouble, StallsAsync),
     ];
 
     private static async Task DoublingAsync(Scene scene)
@@ -53,6 +54,23 @@ internal static class Troubles
         replica.Start();
         replica.Limit();
         await replica.WaitForSyncAsync();
+    }
+
+    private static async Task StallsAsync(Scene scene)
+    {
+        var (server, seconds) = (scene.Cluster.Primary(scene.AnyShard()), scene.Between(0.7, 1.8));
+        scene.Journal.Note($"{server.Name} is stopped for {seconds:0.0} s again and again");
+        var reported = ExpectAsync(scene, "stalls", StallLimitSeconds, server);
+        while (!reported.IsCompleted)
+        {
+            await server.FreezeAsync(TimeSpan.FromSeconds(seconds));
+            await scene.WaitAsync(3, 9);
+        }
+
+        await reported;
+        var phase = scene.Journal.Current;
+        phase.CheckedCauses++;
+        phase.WrongCauses += phase.Messages.Count(message => message.Text.Contains("Cause:", StringComparison.Ordinal));
     }
 
     private static async Task OutageAsync(Scene scene)

@@ -41,6 +41,8 @@ scaling:
   minPrimaries: 3
   maxPrimaries: 32
   scaleIn: false
+  # For a cloud identity, such as eks.amazonaws.com/role-arn.
+  serviceAccountAnnotations: {}
 
 # Keeps the state in your PostgreSQL instead of a volume. All instances but one are standbys.
 database:

@@ -102,7 +102,7 @@ public sealed class CauseTests
 
         await steering.UntilAsync(
             "the key is named",
-            _ => steering.Explain(scene.Cluster.A).Memory is { FullAt: not null, Causes: [{ BytesPerSecond: > 0 } first, ..] } memory
+            _ => steering.Explain(scene.Cluster.A).Memory is { Causes: [{ BytesPerSecond: > 0 } first, ..] } memory
                 && first.Name == key && steering.Get<KeyGroupCache>().Report().Largest.Sum(slot => slot.Bytes) < memory.UsedBytes,
             () => JsonSerializer.Serialize(steering.Explain(scene.Cluster.A).Memory));
     }

@@ -59,7 +59,7 @@ public sealed class LastNightTests
         var tag = EngineCluster.Key(HotSlot).Split(':')[0];
         Assert.InRange(since, began, overload.GetProperty("at").GetDateTimeOffset());
         Assert.Contains(since.ToString("HH:mm", CultureInfo.InvariantCulture), await page.InnerTextAsync("#incident-time"));
-        Assert.Contains($"CPU of {cluster.A.Name}", await page.InnerTextAsync("#rose"));
+        Assert.Contains($"CPU of {cluster.A.Name}", await page.TextContentAsync("#rose"));
         Assert.Contains(tag, await page.InnerTextAsync("#why"));
         await page.GotoAsync($"{site}/?at={since.AddSeconds(90).UtcDateTime:s}Z");
         Assert.Contains(tag, await page.InnerTextAsync($"#past-servers tr:has-text('{cluster.A.Name}')"));

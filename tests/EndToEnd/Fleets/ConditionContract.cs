@@ -103,7 +103,39 @@ public abstract class ConditionContract(FleetHost host)
             await SignalAsync("CONT", processes);
         }
 
-        await UntilAsync("all has cleared", () => Conditions.All(condition => condition.Group != CauseGroup.Availability));
+        await UntilAsync(
+            "all has cleared", () => Conditions.All(c => c.Group != CauseGroup.Availability || c.Rule == ConditionTable.Stalls));
+    }
+
+    [Fact]
+    public async Task A_stall_of_unknown_cause_is_reported_without_a_key()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGSTOP.");
+        using var client = await RespConnection.OpenAsync(Server.Member.Addresses.ClientPort);
+        List<int> process = [int.Parse((await client.ExecuteAsync("INFO", "server")).Text!.Split("process_id:")[1].Split('\r')[0], null)];
+        var clients = host.Services.GetRequiredService<ClientHistory>();
+        Task ProbedAsync(DateTimeOffset since) => UntilAsync(
+            "the server is probed", () => clients.Of(Server.Id).Any(sample => sample.From > since && sample.Figures.RoundTripMs > 0));
+
+        // On a starved machine, the control plane may take a stall for its own.
+        var stall = await Eventually.ValueAsync("the stall is reported", async () =>
+        {
+            await ProbedAsync(TimeProvider.System.GetUtcNow());
+            try
+            {
+                await SignalAsync("STOP", process);
+                await UntilAsync("the server is down", () => Holds("server-down"));
+            }
+            finally
+            {
+                await SignalAsync("CONT", process);
+            }
+
+            await ProbedAsync(TimeProvider.System.GetUtcNow());
+            return Conditions.FirstOrDefault(condition => condition.Rule == ConditionTable.Stalls);
+        });
+
+        Assert.StartsWith(IncidentText.UnknownCause, stall.Cause, StringComparison.Ordinal);
     }
 
     private static Task UntilAsync(string what, Func<bool> isTrue) => Eventually.TrueAsync(what, () => Task.FromResult(isTrue()));

@@ -21,6 +21,9 @@ internal static class Backoff
         return wait < longest ? wait : longest;
     }
 
+    /// <summary>Whether an extra attempt is allowed while an incident is queued. A rate limit is always respected.</summary>
+    public static bool MayHurry(int status, TimeSpan? sinceAttempt) => status != 429 && sinceAttempt >= TimeSpan.FromSeconds(10);
+
     /// <summary>Redirects, which are not followed, and client errors other than a timeout, "too early" and a rate limit.</summary>
     private static bool IsPermanent(int status) => status is >= 300 and < 500 and not (408 or 425 or 429);
 }

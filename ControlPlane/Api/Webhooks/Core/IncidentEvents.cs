@@ -11,6 +11,11 @@ internal sealed record IncidentReference(long Id, int Revision, string Condition
     /// labels and the key that it began with.
     /// </summary>
     public string? Server { get; init; }
+
+    /// <summary>A later revision is about something else. A pager keeps this one while what it announced holds.</summary>
+    public bool IsEarlier { get; init; }
+
+    public bool HoldsIn(Incident open) => open.Id == Id && (!IsEarlier || open.Active.Any(c => c.Kind == Condition && c.Subject == Server));
 }
 
 /// <summary>Turns each announcement of an incident into one event.</summary>
@@ -22,13 +27,17 @@ internal static class IncidentEvents
         .Where(incident => incident.AnnouncedAt is not null).Select(incident => Of(incident, now))
         .Where(e => sent.GetValueOrDefault(OpenEvents.KeyOf(e)!)?.Event.Incident?.Revision != e.Incident!.Revision);
 
-    private static WebhookEvent Of(Incident incident, DateTimeOffset now) => new(
-        WebhookKinds.Incident, now, incident.Title, incident.Detail, "system", $"incident {incident.Id}", "", Urls.Incident(incident.Id))
+    private static WebhookEvent Of(Incident incident, DateTimeOffset now)
     {
-        Severity = incident.AnnouncedSeverity == IncidentSeverity.Critical ? EventSeverity.Critical : EventSeverity.Warning,
-        Incident = new IncidentReference(incident.Id, incident.Revision, incident.Kind, incident.Servers)
+        // The message leads with its news, unless something more severe holds.
+        var news = incident.Active.FirstOrDefault(c => c.Key == incident.AnnouncedKey) ?? incident.Lead;
+        var lead = news.Severity < incident.Lead.Severity ? incident.Lead : news;
+        var title = IncidentText.Title(lead.Title, lead.Subject, incident.Current.Select(condition => condition.Subject));
+        var (detail, subject) = (IncidentText.Detail(incident, lead), $"incident {incident.Id}");
+        return new WebhookEvent(WebhookKinds.Incident, now, title, detail, "system", subject, "", Urls.Incident(incident.Id))
         {
-            Server = incident.Current.Where(c => c.Kind == incident.Kind).MaxBy(c => (!c.Silenced, c.Severity, c.JoinedAt))!.Subject,
-        },
-    };
+            Severity = incident.AnnouncedSeverity == IncidentSeverity.Critical ? EventSeverity.Critical : EventSeverity.Warning,
+            Incident = new IncidentReference(incident.Id, incident.Revision, news.Kind, incident.Servers) { Server = news.Subject },
+        };
+    }
 }

@@ -15,6 +15,7 @@ internal static class OpenEvents
     /// <summary>Events with the same key replace each other. Null for an event that has no end.</summary>
     public static string? KeyOf(WebhookEvent e) => e.Kind switch
     {
+        _ when e.Incident is { IsEarlier: true } earlier => $"{e.Subject} {earlier.Condition} {earlier.Server}",
         WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut or WebhookKinds.PromiseMissed
             or WebhookKinds.Incident or WebhookKinds.Overload => $"{e.Kind} {e.Subject}",
         WebhookKinds.SkillLost or WebhookKinds.CapacityShort => e.Kind,
@@ -24,7 +25,7 @@ internal static class OpenEvents
 
     /// <summary>The events for one webhook. Of a kind that is new to it, it also gets the warnings that are still open.</summary>
     public static IEnumerable<WebhookEvent> For(string[] knownKinds, List<WebhookEvent> events, Dictionary<string, OpenEvent> open) =>
-        open.Values.Select(one => one.Event)
+        open.Values.Select(one => one.Event).Where(e => e.Incident is not { IsEarlier: true })
             .Where(e => e.Severity != EventSeverity.Info && !knownKinds.Contains(e.Kind) && !events.Contains(e)).Concat(events);
 
     /// <summary>The new events, followed by the resolutions and repetitions that are due.</summary>
@@ -42,13 +43,24 @@ internal static class OpenEvents
                 continue;
             }
 
-            // A pager ignores a new text of a known alert, so each revision of an incident is an alert of its own.
-            var old = open.GetValueOrDefault(key)?.Event;
-            var continues = old is not null && (old.Subject, old.Severity) == (e.Subject, e.Severity);
-            var isReplaced = old is not null && (!continues || e.Incident is not null);
-            events.AddRange(isReplaced ? [old! with { At = now, Phase = EventPhase.Closed }] : []);
-            events.Add(e with { Since = continues ? old!.Since : e.At });
-            open[key] = new OpenEvent(events[^1], now);
+            var old = open.GetValueOrDefault(key);
+            var continues = old is not null && (old.Event.Subject, old.Event.Severity) == (e.Subject, e.Severity);
+            var next = e with { Since = continues ? old!.Event.Since : e.At };
+            open[key] = new OpenEvent(next, now);
+            if (e.Incident is null)
+            {
+                events.AddRange(old is null || continues ? [next] : [Closed(old.Event, now), next]);
+                continue;
+            }
+
+            // A pager ignores a new text of a known alert, so each revision is an alert of its own. It replaces that of its condition.
+            events.Add(next);
+            if (old is not null)
+            {
+                open[KeyOf(AsEarlier(old.Event))!] = old with { Event = AsEarlier(old.Event) };
+            }
+
+            events.AddRange(open.Remove(KeyOf(AsEarlier(e))!, out var replaced) ? [Closed(replaced.Event, now)] : []);
         }
 
         foreach (var (key, incident) in open.ToList())
@@ -59,7 +71,7 @@ internal static class OpenEvents
             var isRepeated = now - incident.SentAt >= RepeatEvery;
             if (now - absent >= settling)
             {
-                var hasOwnEnd = e.Kind is WebhookKinds.PlanProposed or WebhookKinds.ClusterStatus;
+                var hasOwnEnd = e.Kind is WebhookKinds.PlanProposed or WebhookKinds.ClusterStatus || e.Incident is { IsEarlier: true };
                 events.Add(e with { At = now, Phase = hasOwnEnd ? EventPhase.Closed : EventPhase.Resolved });
                 open.Remove(key);
                 continue;
@@ -71,4 +83,8 @@ internal static class OpenEvents
 
         return (events, open);
     }
+
+    private static WebhookEvent Closed(WebhookEvent e, DateTimeOffset now) => e with { At = now, Phase = EventPhase.Closed };
+
+    private static WebhookEvent AsEarlier(WebhookEvent e) => e with { Incident = e.Incident! with { IsEarlier = true } };
 }

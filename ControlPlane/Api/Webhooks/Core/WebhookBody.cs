@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
 /// <summary>The body of a delivery. It is the same for each attempt, except for the end of Alertmanager's alert.</summary>
-internal static class WebhookBody
+internal static partial class WebhookBody
 {
     /// <summary>All fields, for programs.</summary>
     public const string JsonForm = "json";
@@ -58,11 +59,15 @@ internal static class WebhookBody
 
         if (e.Detail.Length > 0 && e.Phase == EventPhase.Raised)
         {
-            text.Append('\n').Append(Escaped(e.Detail));
+            text.Append('\n').Append(Escaped(Markup().Replace(e.Detail, "`$0`")));
         }
 
         return link.Length > 0 ? text.Append("\n<").Append(link).Append("|Open in ShardConsole>").ToString() : text.ToString();
     }
+
+    // Outside code, Slack shows the ":100:" of a key as an emoji, and takes its stars for bold text. A time of day is safe.
+    [GeneratedRegex(@"(?<!\S)(?!\d\d:\d\d:\d\d)(?=\S*(:[\w+-]+:|\*))\S*[^\s.,;]")]
+    private static partial Regex Markup();
 
     // Slack's own three: without them a reason could forge links and mentions.
     private static string Escaped(string text) =>

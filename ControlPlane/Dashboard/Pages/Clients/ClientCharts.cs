@@ -26,8 +26,8 @@ internal static class ClientCharts
         var lines = servers.Select(server => new ChartSeries(
                 server.Node, $"node{(Math.Max(0, placeOf(server.Node)) % 8) + 1}", "line",
                 ChartModels.Millis([.. server.Samples.Select(s => s.To)]), [.. server.Samples.Select(s => figure.Of(s.Figures))]))
-            .Where(line => line.Values.Any(value => value is not null)).OrderByDescending(line => line.Values.Max()).Take(MostLines)
-                .ToList();
+            .Where(line => line.Values.Any(value => value is not null))
+            .OrderByDescending(line => figure.IsHighGood ? -line.Values.Min() : line.Values.Max()).Take(MostLines).ToList();
         var (first, last) = (lines.Min(line => (long?)line.Times[0]), lines.Max(line => (long?)line.Times[^1]));
         return new ChartModel($"{first}|{last}|{moves.Count}", $"{figure.Name} of each node, with the times of moves.", figure.Unit)
         {

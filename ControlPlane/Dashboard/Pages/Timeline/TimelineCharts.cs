@@ -14,6 +14,8 @@ internal static class TimelineCharts
     /// <summary>More would hide the curves. The list below the charts has all.</summary>
     private const int MaxMarks = 30;
 
+    private const string HitRate = "Hit rate";
+
     /// <summary>The leading chart first. Only it has the events and the labels.</summary>
     /// <param name="placeOf">The place of a server among all, which decides its colour.</param>
     public static List<TimelineChart> Of(TimelineView view, Incident? focus, Func<string, int> placeOf)
@@ -26,11 +28,9 @@ internal static class TimelineCharts
             ("Memory", "of the limit", "percent", server => server.Memory),
             ("Latency", "round trip, ms", "ms", server => server.LatencyMs),
             ("Errors", "a second", "rate", server => server.ErrorsPerSecond),
+            (HitRate, "of key lookups", "percent", server => server.HitRatio),
         ];
-        if (focus?.Group == CauseGroup.Memory)
-        {
-            figures.Reverse(0, 2);
-        }
+        figures = [.. figures.OrderByDescending(figure => figure.Name == LeadingFigure(focus))];
 
         // A young history would otherwise be a sliver at the right edge.
         var empty = view.Servers.Select(s => s.Cpu.Zip(s.Memory).TakeWhile(both => both is (null, null)).Count())
@@ -41,7 +41,8 @@ internal static class TimelineCharts
         var (charts, involved) = (new List<TimelineChart>(), focus?.Servers ?? []);
         foreach (var (name, note, unit, of) in figures.Where(figure => view.Servers.Any(server => figure.Of(server).Max() is not null)))
         {
-            var lines = view.Servers.OrderByDescending(server => (involved.Contains(server.Server), of(server).Max())).Take(MaxLines)
+            double? Worst(ServerCurves server) => name == HitRate ? -of(server).Min() : of(server).Max();
+            var lines = view.Servers.OrderByDescending(server => (involved.Contains(server.Server), Worst(server))).Take(MaxLines)
                 .OrderBy(server => server.Server, StringComparer.Ordinal).Select(server => new ChartSeries(
                     server.Server, $"node{(placeOf(server.Server) % 8) + 1}", "line", times,
                     [.. of(server).Skip(empty).SelectMany(v => new[] { v, v })], involved.Contains(server.Server) ? 2.5 : 1.5)).ToList();
@@ -53,11 +54,19 @@ internal static class TimelineCharts
                 Spans = [.. SpansOf(view, focus, times[0], times[^1]).Select(span => isLeading ? span : span with { Label = "" })],
                 Marks = isLeading ? MarksOf(view) : [],
             };
-            charts.Add(new TimelineChart(name, view.Servers.Count > MaxLines ? $"{note}; top {MaxLines}" : note, chart));
+            charts.Add(new TimelineChart(name, view.Servers.Count > MaxLines ? $"{note}; worst {MaxLines}" : note, chart));
         }
 
         return charts;
     }
+
+    private static string LeadingFigure(Incident? focus) => focus switch
+    {
+        _ when focus?.Kind == ConditionTable.Stalls.Kind => "Latency",
+        _ when focus?.Kind == ConditionTable.HitsFell.Kind => HitRate,
+        { Group: CauseGroup.Memory } => "Memory",
+        _ => "CPU",
+    };
 
     private static IEnumerable<ChartSpan> SpansOf(TimelineView view, Incident? focus, long first, long last)
     {

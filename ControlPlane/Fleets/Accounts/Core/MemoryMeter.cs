@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Fleets.Accounts.Core;
 
@@ -19,14 +20,9 @@ internal sealed record MemoryReading(DateTimeOffset At, long Used, long Resident
     public bool CountsOnlyData { get; init; }
 }
 
-/// <summary>
-/// Follows the parts of one server's memory. A part grows if it grew in each of three consecutive intervals, so a move or a bulk load,
-/// which is one step, does not count. Not safe for concurrent use.
-/// </summary>
+/// <summary>Follows the <see cref="Trend"/> of each part of one server's memory. Not safe for concurrent use.</summary>
 internal sealed class MemoryMeter
 {
-    private const int Intervals = 3;
-
     /// <summary>A smaller part, or a smaller gain, is not shown.</summary>
     private const double LeastShare = 0.01, LeastGainBytes = 512 << 10;
 
@@ -35,8 +31,6 @@ internal sealed class MemoryMeter
 
     /// <summary>The lengths of the intervals that are tried, in polls.</summary>
     private static readonly int[] Strides = [2, 12, 120];
-
-    private static readonly TimeSpan Horizon = TimeSpan.FromDays(7);
 
     private readonly List<Reading>[] past = [.. Strides.Select(_ => new List<Reading>())];
     private long polls;
@@ -53,15 +47,15 @@ internal sealed class MemoryMeter
         var windows = new List<Reading[]>();
         foreach (var (readings, stride) in past.Zip(Strides))
         {
-            windows.Add([.. readings.Where(old => 2 * (now.Poll - old.Poll) >= stride).TakeLast(Intervals), now]);
+            windows.Add([.. readings.Where(old => 2 * (now.Poll - old.Poll) >= stride).TakeLast(Trend.Intervals), now]);
             if (now.Poll % stride == 0)
             {
                 readings.Add(now);
-                readings.RemoveRange(0, Math.Max(0, readings.Count - Intervals - 1));
+                readings.RemoveRange(0, Math.Max(0, readings.Count - Trend.Intervals - 1));
             }
         }
 
-        windows.RemoveAll(window => window.Length <= Intervals);
+        windows.RemoveAll(window => window.Length <= Trend.Intervals);
         var growing = windows.Find(window => RateOf(window, Data) is not null);
         beforeGrowth = growing is null ? null : beforeGrowth ?? growing[0];
         Latest = now.Used + now.Resident > 0 ? Explain(server, now, windows) : null;
@@ -87,14 +81,11 @@ internal sealed class MemoryMeter
         var isCalm = 2 * now.Used < (maxMemory ?? server.ResidentLimit) && !(2 * now.Resident > server.ResidentLimit);
         var ranked = parts.Select(part => part with { Harmless = isCalm && part is { BytesPerSecond: null, Kind: not MemoryKind.BigKey } })
             .OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
-        double?[] seconds =
-        [
-            (maxMemory - now.Used) / First(window => RateOf(window, reading => reading.Used)),
-            (server.ResidentLimit - now.Resident) / First(window => RateOf(window, reading => reading.Resident)),
-        ];
+        TimeSpan? Left(long? limit, Func<Reading, double> size) => windows.Min(window => TrendOf(window, size)?.Until(limit - size(now)));
+        TimeSpan?[] left = [Left(maxMemory, reading => reading.Used), Left(server.ResidentLimit, reading => reading.Resident)];
         return new MemoryExplanation(now.Used, Known(now.Resident), maxMemory, server.Stated, [.. ranked])
         {
-            FullAt = seconds.Min() is { } left && left < Horizon.TotalSeconds ? now.At.AddSeconds(Math.Max(0, left)) : null,
+            FullAt = now.At + left.Min(),
         };
     }
 
@@ -127,13 +118,11 @@ internal sealed class MemoryMeter
         return !part.MoveHelps || leads || gain >= ShareOfData * Data(window[^1]) ? RateOf(window, Size) : null;
     }
 
-    private static double? RateOf(Reading[] window, Func<Reading, double> size)
-    {
-        var gain = size(window[^1]) - size(window[0]);
-        var rates = window.Zip(window.Skip(1), (from, to) => (size(to) - size(from)) / (to.At - from.At).TotalSeconds).Order().ToList();
-        var isSteady = rates[0] > gain / (window[^1].At - window[0].At).TotalSeconds / 10;
-        return isSteady && gain >= Math.Max(LeastGainBytes, LeastShare * window[^1].Used) ? rates[rates.Count / 2] : null;
-    }
+    private static double? RateOf(Reading[] window, Func<Reading, double> size) => TrendOf(window, size)?.PerSecond;
+
+    private static Trend? TrendOf(Reading[] window, Func<Reading, double> size) =>
+        size(window[^1]) - size(window[0]) >= Math.Max(LeastGainBytes, LeastShare * window[^1].Used)
+            ? Trend.Of([.. window.Select(reading => (reading.At, size(reading)))]) : null;
 
     private sealed record Reading(long Poll, DateTimeOffset At, long Used, long Resident, List<MemoryCause> Parts);
 }

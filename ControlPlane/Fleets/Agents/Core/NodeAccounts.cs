@@ -27,6 +27,7 @@ internal static class NodeAccounts
 
         var (memory, keys, isBound) = (latest.Memory, latest.Keys, latest.Memory.IsBoundByMax());
         var capacity = isBound ? node.Member.Capacity with { MemoryBytes = memory.Max } : node.Member.Capacity;
+        var evictsExpiring = isBound && EvictionPolicy.Find(memory.Policy)?.IsVolatile == true;
         var limits = new LimitSources(LimitSource.Stated, isBound ? LimitSource.Maxmemory : LimitSource.Stated, LimitSource.Stated);
         var account = cpu.AddTo(new ServerAccount(node.Host, limits)
         {
@@ -45,12 +46,15 @@ internal static class NodeAccounts
             Member = node.Member with { Capacity = capacity },
             Use = memory.Counted(node.Use),
             Account = account,
+            Evicts = node.Evicts || (evictsExpiring && 2 * keys.Expiring > keys.Held),
             Problems = [.. node.Problems, .. NodeConditions.Of(node, reading), .. AccountAlerts.Of(account, capacity, isThrottled: false)],
             Vitals = node.Health != NodeHealth.Alive ? null : new ServerVitals(reading.At, keys.Held, keys.Expiring)
             {
                 EvictedKeys = keys.Evicted,
                 Flushes = keys.Flushes,
-                EvictsOnlyExpiring = isBound && EvictionPolicy.Find(memory.Policy)?.IsVolatile == true,
+                EvictsOnlyExpiring = evictsExpiring,
+                Connections = new LimitUse(node.ConnectedClients, latest.Clients.MaxClients),
+                DiskBytes = latest.Disk is { } disk ? new LimitUse(disk.SizeBytes - disk.FreeBytes, disk.SizeBytes) : null,
                 IsDurable = true,
             },
         };

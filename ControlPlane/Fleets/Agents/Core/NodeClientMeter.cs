@@ -24,6 +24,7 @@ internal sealed class NodeClientMeter
     {
         var samples = reports.Select(SampleOf).ToList();
         var (figures, end, account) = (ClientFigures.Of(samples)!, samples[^1].To, reports[^1].Status.Account);
+        var lookups = account?.Clients.Hits + account?.Clients.Misses - closed.Account?.Clients.Hits - closed.Account?.Clients.Misses;
         if (closed.Account is { } before && account?.Clients.Calls >= before.Clients.Calls && end > closed.At)
         {
             figures = WithCounters(figures, before, account, (end - closed.At).TotalSeconds);
@@ -43,7 +44,7 @@ internal sealed class NodeClientMeter
             recent.Dequeue();
         }
 
-        recent.Enqueue(new ClientSample(samples[0].From, end, figures));
+        recent.Enqueue(new ClientSample(samples[0].From, end, figures) { Lookups = lookups ?? 0, Evidence = EvidenceOf(reports) });
         return recent.Last();
     }
 
@@ -61,6 +62,14 @@ internal sealed class NodeClientMeter
             RejectedPerSecond = Growth(a => a.Clients.Rejected) / seconds,
             HitRatio = hits + misses > 0 ? hits / (hits + misses) : null,
         };
+    }
+
+    private static StallEvidence EvidenceOf(IReadOnlyList<LoadReport> reports)
+    {
+        var slowest = reports.SelectMany(report => report.Status.Account?.Slow ?? []).MaxBy(work => work.LongestMicros);
+        return new StallEvidence(
+            reports.Sum(report => report.Status.Use.CpuMillicores * report.BucketMs) / 1000,
+            [new Blocker(BlockerKind.Command, (slowest?.LongestMicros ?? 0) / 1000.0, slowest?.Command)]);
     }
 
     private static ClientSample SampleOf(LoadReport report)

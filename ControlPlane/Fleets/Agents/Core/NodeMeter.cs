@@ -102,7 +102,8 @@ internal sealed class NodeMeter(ulong boot, double meanSeconds)
         keyless[CommandLoad.Unexplained] = Math.Max(0, total - slots - keyless.Values.Sum());
 
         var slow = accounts.SelectMany(account => account.Slow).GroupBy(work => (work.Command, work.Key))
-            .Where(same => same.Sum(work => work.Calls) >= LeastSlowCalls || same.Any(work => work.KeyBytes >= CostlyKey.BigBytes))
+            .Where(same => same.Sum(work => work.Calls) >= LeastSlowCalls
+                || same.Any(work => work.KeyBytes >= CostlyKey.BigBytes || work.LongestMicros >= 1000 * ProbeWait.LeastMs))
             .SelectMany(same => same).ToList();
         var interval = new CpuInterval(
             total, slots, loads.Sum(load => load.FollowerCpuMicros), keyless, Sums(slow.Select(work => (work.Command, work.Micros))));

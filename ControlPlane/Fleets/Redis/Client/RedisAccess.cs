@@ -38,6 +38,9 @@ internal sealed class RedisAccess
             "--redis-certificate", [options.Certificate, options.Key], () => LoadIdentity(options, time.GetUtcNow()),
             context => context.TargetCertificate);
         UsesTls = trust is not null || identity is not null || seeds.Exists(s => s.Tls == true);
+        (string Flag, string Path)[] files = [("--cacert", options.Ca), ("--cert", options.Certificate), ("--key", options.Key)];
+        TlsFlags = string.Concat(files.Where(file => file.Path.Length > 0)
+            .Select(file => $" {file.Flag} '{file.Path.Replace("'", @"'\''", StringComparison.Ordinal)}'"));
     }
 
     public IReadOnlyList<ServerAddress> Seeds { get; }
@@ -54,6 +57,9 @@ internal sealed class RedisAccess
     public bool SignsIn => Password.Length > 0 || User != "default";
 
     public bool UsesTls { get; }
+
+    /// <inheritdoc cref="NodeSetup.TlsFlags"/>
+    public string TlsFlags { get; }
 
     /// <summary>The user has to be able to join and remove servers.</summary>
     public bool ChangesMembers { get; }

@@ -127,21 +127,6 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    /// <summary>The round trip; null after an error. A timeout counts with its length, and leaves the connection to the polls.</summary>
-    public async Task<(TimeSpan? Took, bool IsAnswered)> PingAsync(TimeProvider time)
-    {
-        var sent = time.GetTimestamp();
-        try
-        {
-            await server.ExecuteAsync("PING", [], CommandFlags.NoRedirect);
-            return (time.GetElapsedTime(sent), true);
-        }
-        catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
-        {
-            return (e is TimeoutException ? time.GetElapsedTime(sent) : null, e is RedisServerException);
-        }
-    }
-
     /// <summary>The commands about keys since the last call, by slot. The server counts them as load of those slots.</summary>
     public Dictionary<int, Footprint> TakeFootprints()
     {

@@ -58,6 +58,7 @@ internal static class SetupProbe
             LacksConfig = error is { IsRefusal: true, Fault: not ServerFault.Denied },
             HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : setup.HasPrimaryAuth,
             UsesTls = access.UsesTls,
+            TlsFlags = access.TlsFlags,
             LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
             AnnouncesClientAddress = config?.Any(setting =>

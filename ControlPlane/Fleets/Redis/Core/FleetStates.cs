@@ -65,8 +65,7 @@ internal static class FleetStates
                {
                    Account = account,
                    ConfiguredCapacity = ceiling is null ? null : own.Capacity with { CpuMillicores = ceiling.Stated },
-                   Problems =
-                       [.. ServerConditions.ProblemsOf(s, view.Topology), .. AccountAlerts.Of(account, own.Capacity, reading?.Plateau > 0)],
+                   Problems = [.. ProblemsOf(s, view, reading), .. AccountAlerts.Of(account, own.Capacity, reading?.Plateau > 0)],
                    MayEvictBytes = s.IsCapped ? 0 : MemoryRoom.AllowanceOf(s.Latest?.Info, policy),
                },
         ];
@@ -117,6 +116,10 @@ internal static class FleetStates
 
         return next;
     }
+
+    private static IEnumerable<NodeProblem> ProblemsOf(Server server, ClusterView view, ServerReading? reading) =>
+        ServerConditions.ProblemsOf(server, view.Topology).Where(problem =>
+            problem.Kind != ConditionTable.ClientBuffers.Kind || !MemoryAccount.OverstatesBuffers(server.Now?.Info, reading?.Memory));
 
     private static ServerAccount AccountOf(Server server, LimitSources limits, ServerReading? reading) => new(server.Host, limits)
     {

@@ -11,7 +11,8 @@ internal static class StoredKeys
     /// <summary>Its largest keys, and its largest prefixes without those.</summary>
     public static List<MemoryCause> Of(IReadOnlyList<KeyCell> cells)
     {
-        var prefixes = ByPrefix(cells).ToDictionary(prefix => prefix.Key, prefix => prefix.Value.Bytes);
+        var totals = ByPrefix(cells);
+        var prefixes = totals.ToDictionary(prefix => prefix.Key, prefix => prefix.Value.Bytes);
         var big = cells.Where(cell => cell.Bytes >= CostlyKey.BigBytes)
             .SelectMany(cell => cell.Stored, (cell, mix) => (mix.Name, Bytes: Math.Min(cell.Bytes, mix.BigBytes)))
             .Where(key => key.Bytes > 0).OrderByDescending(key => key.Bytes).Take(MostParts).ToList();
@@ -24,7 +25,11 @@ internal static class StoredKeys
         [
             .. big.Select(key => new MemoryCause(MemoryKind.BigKey, key.Bytes) { Name = key.Name.Key, Slot = key.Name.Slot }),
             .. prefixes.OrderByDescending(prefix => prefix.Value).Take(MostParts)
-                .Select(prefix => new MemoryCause(MemoryKind.Prefix, (long)prefix.Value) { Name = prefix.Key }),
+                .Select(prefix => new MemoryCause(MemoryKind.Prefix, (long)prefix.Value)
+                {
+                    Name = prefix.Key,
+                    BytesPerKey = prefix.Value / Math.Max(1, totals.GetValueOrDefault(prefix.Key).Keys),
+                }),
         ];
     }
 

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -9,7 +10,8 @@ namespace ShardConsole.ControlPlane.Sharding.Health.Core;
 internal static class HealthCheck
 {
     /// <param name="isResponding">A node responded recently. Otherwise the snapshot is stale and every node counts as down.</param>
-    public static ClusterHealth Of(FleetState state, FleetCapabilities can, bool isResponding)
+    /// <param name="stalls">What the probes show.</param>
+    public static ClusterHealth Of(FleetState state, FleetCapabilities can, bool isResponding, params IReadOnlyList<Condition> stalls)
     {
         if (state.Map.SegmentCount == 0)
         {
@@ -28,6 +30,7 @@ internal static class HealthCheck
         var health = new ClusterHealth(ClusterStatus.Ok, "", down.Count, shards);
         var hasMetaLeader = can.HasPrimaries || state.ActingMetaLeader is not null;
         var alerts = NodeAlerts.Of(state.Nodes.Where(n => up.ContainsKey(n.Id))).Where(alert => alert.Impact != Impact.None).ToList();
+        alerts.AddRange(stalls.Where(c => c.Impact != Impact.None).Select(c => new FleetAlert(c.Title, c.Evidence, c.Impact)));
         List<string> reasons = [.. ShardReasons(health, state.Map.Shards.Length), .. NodeReasons(up.Count, down, alerts)];
         if (!hasMetaLeader && health.ShardsUnavailable == 0)
         {
@@ -35,6 +38,7 @@ internal static class HealthCheck
         }
 
         var conditions = up.Count == 0 ? [HealthConditions.Unreachable(state)] : HealthConditions.Of(state, can, health, down);
+        conditions.AddRange(stalls);
         return health with
         {
             Conditions = conditions,

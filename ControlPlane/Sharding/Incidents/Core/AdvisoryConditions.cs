@@ -5,7 +5,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
-/// <summary>Finds the conditions that open no incident, but have a Prometheus rule.</summary>
+/// <summary>Finds the conditions of forecasts, jobs, migrations and rates. Most open no incident, but have a Prometheus rule.</summary>
 internal static class AdvisoryConditions
 {
     public const double DefaultSkillMargin = 0.05;
@@ -49,7 +49,11 @@ internal static class AdvisoryConditions
             or MigrationPhase.CuttingOver or MigrationPhase.Aborting or MigrationPhase.RollingBack).ToList();
         if (!isHalted && active.Count > 0 && active.TrueForAll(migration => migration.BytesPerSecond == 0))
         {
-            yield return Of(ConditionTable.MigrationStalled);
+            var rule = ConditionTable.MigrationStalled;
+            yield return rule.On("", "Migrations make no progress", $"The running migrations copy nothing. {rule.Remedy}") with
+            {
+                Page = new PageLink(Urls.Migrations, "View migrations"),
+            };
         }
     }
 

@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Contracts.Incidents;
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
 /// <summary>Decides when an incident is announced: when it opens, becomes more severe, reaches another server, or returns.</summary>
-internal static class Announcements
+internal sealed class Announcements(ConditionTimers timers, Observation seen)
 {
     /// <summary>News of the same severity is collected for this long after the first announcement, and after later ones.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(1), LaterPause = TimeSpan.FromMinutes(4);
@@ -12,7 +12,7 @@ internal static class Announcements
     private static readonly TimeSpan FlappingPause = TimeSpan.FromMinutes(30);
 
     /// <summary>Returns the incident with its next revision if an announcement is due.</summary>
-    public static Incident Decide(Incident incident, Observation seen)
+    public Incident Decide(Incident incident)
     {
         var pending = incident.Active.Where(condition => condition is { Announced: false, Silenced: false }).ToHashSet();
         if (pending.Count == 0)
@@ -33,10 +33,16 @@ internal static class Announcements
             return incident;
         }
 
-        return covered with { Revision = incident.Revision + 1, AnnouncedAt = seen.Now, AnnouncedSeverity = incident.Lead.Severity };
+        return covered with
+        {
+            Revision = incident.Revision + 1,
+            AnnouncedAt = seen.Now,
+            AnnouncedSeverity = incident.Lead.Severity,
+            AnnouncedKey = news.MinBy(c => (!c.Outage, -(int)c.Severity, ConditionTable.RankOf(c.Kind)))!.Key,
+        };
     }
 
-    private static bool IsNews(IncidentCondition condition, Incident incident)
+    private bool IsNews(IncidentCondition condition, Incident incident)
     {
         var rule = ConditionTable.Of(condition.Kind);
         if (rule == ConditionTable.PlanWaiting || rule.Group == CauseGroup.Other || IsUrgent(condition, incident))
@@ -51,17 +57,22 @@ internal static class Announcements
     }
 
     // An outage or a loss that no announced one explains.
-    private static bool IsUrgent(IncidentCondition condition, Incident incident)
+    private bool IsUrgent(IncidentCondition condition, Incident incident)
     {
-        bool IsGrave(IncidentCondition any) => any.Outage || incident.NeedsAcknowledgement;
+        if (incident.NeedsAcknowledgement)
+        {
+            return !incident.Active.Any(told => told.Announced && told.Subject == condition.Subject);
+        }
+
+        // An outage that a failover has ended explains no later one, although its server is still down.
         var isEcho = Explanations.IsEcho(ConditionTable.Of(condition.Kind)) && condition.Kind != ConditionTable.ClusterUnreachable.Kind;
-        return IsGrave(condition)
-            && !incident.Active.Any(told => told.Announced && IsGrave(told) && (isEcho || told.Subject == condition.Subject));
+        return condition.Outage && !incident.Active.Any(told => told is { Announced: true, Outage: true }
+            && timers.Find(told.Key)?.OutageSince <= told.JoinedAt && (isEcho || told.Subject == condition.Subject));
     }
 
-    private static TimeSpan PauseFor(IncidentCondition condition, Incident incident)
+    private TimeSpan PauseFor(IncidentCondition condition, Incident incident)
     {
-        if (condition.Severity > incident.AnnouncedSeverity)
+        if (condition.Severity > incident.AnnouncedSeverity || IsUrgent(condition, incident))
         {
             return TimeSpan.Zero;
         }
@@ -69,11 +80,6 @@ internal static class Announcements
         if (condition.Returns > 1 && condition.Since < incident.AnnouncedAt)
         {
             return FlappingPause;
-        }
-
-        if (IsUrgent(condition, incident))
-        {
-            return TimeSpan.Zero;
         }
 
         return incident.Revision == 1 ? FirstPause : LaterPause;

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
@@ -11,7 +12,18 @@ internal sealed class ConditionTimer(Condition condition, DateTimeOffset since)
     /// <summary>As last seen.</summary>
     public Condition Condition { get; set; } = condition;
 
-    public DateTimeOffset Since { get; } = since;
+    public DateTimeOffset Since { get; set; } = since;
+
+    /// <summary>Its latest absence; null if it has held throughout.</summary>
+    public TimelineGap? Absence { get; set; }
+
+    /// <summary>When it last became an outage; null once the keys have been served for the rule's clearing time.</summary>
+    public DateTimeOffset? OutageSince { get; set; }
+
+    /// <summary>The time since it was last an outage.</summary>
+    public TimeSpan Served { get; set; }
+
+    public bool IsOutage => Gone == TimeSpan.Zero && Condition.Impact == Impact.Outage;
 
     public DateTimeOffset SeenAt { get; set; } = since;
 
@@ -46,6 +58,8 @@ internal sealed class ConditionTimers
 
     public IEnumerable<ConditionTimer> Lasting => timers.Values.Where(timer => timer.HasLasted);
 
+    public IEnumerable<ConditionTimer> Holding => timers.Values.Where(timer => timer is { IsResumed: false, Gone.Ticks: 0 });
+
     public ConditionTimer? Find(string key) => timers.GetValueOrDefault(key);
 
     /// <summary>Continues a stored condition after a restart.</summary>
@@ -58,6 +72,7 @@ internal sealed class ConditionTimers
             IsResumed = true,
             SeenAt = now,
             Returns = stored.Returns,
+            OutageSince = stored.Severity == IncidentSeverity.Critical ? stored.JoinedAt : null,
         };
     }
 
@@ -76,11 +91,18 @@ internal sealed class ConditionTimers
         var ended = new List<ConditionTimer>();
         foreach (var (key, timer) in timers.ToList())
         {
-            if (!holding.ContainsKey(key) && !seen.IsUnknown(timer.Condition) && Fade(timer, seen.Elapsed))
+            if (!holding.ContainsKey(key) && seen.IsUnknown(timer.Condition))
+            {
+                continue;
+            }
+
+            if (!holding.ContainsKey(key) && Fade(timer, seen.Elapsed))
             {
                 timers.Remove(key);
                 ended.Add(timer);
             }
+
+            FollowOutage(timer, seen);
         }
 
         MarkLasting();
@@ -93,11 +115,27 @@ internal sealed class ConditionTimers
         if (!timer.IsResumed && timer.Gone > (condition.Group == CauseGroup.Availability ? TimeSpan.Zero : LoadDip))
         {
             timer.Returns++;
+            timer.Absence = new TimelineGap(timer.SeenAt, seen.Now);
         }
 
         // The time as a replica's fault says nothing about an outage.
         timer.Held = condition.Severity > timer.Condition.Severity ? TimeSpan.Zero : timer.Held + seen.Elapsed;
         (timer.Condition, timer.SeenAt, timer.Gone, timer.IsResumed) = (condition, seen.Now, TimeSpan.Zero, false);
+    }
+
+    private static void FollowOutage(ConditionTimer timer, Observation seen)
+    {
+        if (timer.IsOutage)
+        {
+            (timer.OutageSince, timer.Served) = (timer.OutageSince ?? seen.Now, TimeSpan.Zero);
+            return;
+        }
+
+        timer.Served += seen.Elapsed;
+        if (timer.Served >= timer.Condition.Rule.Clear)
+        {
+            timer.OutageSince = null;
+        }
     }
 
     /// <summary>Returns true if the condition is over.</summary>

@@ -18,7 +18,7 @@ internal static class DataLoss
 
     /// <param name="marks">By shard. A shard keeps its mark while its primary is down or loading.</param>
     public static (List<Condition> Losses, Dictionary<int, PrimaryMark> Marks) Find(
-        IReadOnlyDictionary<int, PrimaryMark> marks, FleetState state)
+        IReadOnlyDictionary<int, PrimaryMark> marks, FleetState state, params IReadOnlyList<Silence> silences)
     {
         var (losses, next) = (new List<Condition>(), marks.ToDictionary());
         if (state.Map.SegmentCount == 0)
@@ -33,7 +33,7 @@ internal static class DataLoss
             if (state.Find(state.LeaderOf(shard)) is { Vitals: { } vitals } primary)
             {
                 var now = next[shard.Value] = new PrimaryMark(primary.Member.Name, primary.RunId, segments, vitals);
-                if (before is not null && Between(before, now) is { } loss && !losses.Contains(loss))
+                if (before is not null && Between(before, now, silences) is { } loss && !losses.Contains(loss))
                 {
                     losses.Add(loss);
                 }
@@ -47,12 +47,13 @@ internal static class DataLoss
         return (losses, next);
     }
 
-    private static Condition? Between(PrimaryMark before, PrimaryMark now)
+    private static Condition? Between(PrimaryMark before, PrimaryMark now, IReadOnlyList<Silence> silences)
     {
         var (had, has) = (before.Vitals, now.Vitals);
         if (now.RunId == before.RunId)
         {
-            return has.Flushes > had.Flushes && HasShrunk(before, now) ? Loss("A client ran FLUSHALL or FLUSHDB.") : null;
+            return has.Flushes > had.Flushes && HasShrunk(before, now) && !silences.Any(silence => silence.ExpectsFlush(now.Server))
+                ? Loss("A client ran FLUSHALL or FLUSHDB. If that is routine, declare it with: silences add --flushes.") : null;
         }
 
         if (has.IsDurable)
@@ -72,7 +73,10 @@ internal static class DataLoss
                 + "Turn persistence on, or delay restarts until a replica has taken over.");
         }
 
-        return HasShrunk(before, now) ? Loss("It restarted from an outdated file.") : null;
+        // Keys that expired while it was down are loaded first, and so are counted.
+        var isEmpty = now.Segments >= before.Segments && had.Keys > OrdinaryKeys
+            && has.Keys + has.ExpiredKeys + has.EvictedKeys < OrdinaryShare * had.Keys;
+        return isEmpty || HasShrunk(before, now) ? Loss("It restarted from a missing or outdated file.") : null;
 
         Condition Loss(string how)
         {

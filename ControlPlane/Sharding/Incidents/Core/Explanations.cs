@@ -2,23 +2,67 @@ using ShardConsole.ControlPlane.Contracts.Incidents;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
-/// <summary>Which conditions on different servers can be one story.</summary>
+/// <summary>Which conditions of one group can be one story.</summary>
 internal static class Explanations
 {
-    private static readonly ConditionRule[] Echoes =
+    /// <summary>Any server's failure can cause these.</summary>
+    private static readonly ConditionRule[] ClusterEchoes =
     [
         ConditionTable.ClusterUnreachable, ConditionTable.ShardsUnavailable, ConditionTable.UnderReplicated, ConditionTable.NoMetaLeader,
-        ConditionTable.ClusterFail, ConditionTable.SlotsUnowned, ConditionTable.TooFewReplicas, ConditionTable.LinkDown,
-        ConditionTable.BusUnreachable, ConditionTable.ClientErrors, ConditionTable.ReplicaErrors, ConditionTable.NodeFault,
+        ConditionTable.ClusterFail, ConditionTable.SlotsUnowned, ConditionTable.BusUnreachable, ConditionTable.ClientErrors,
+        ConditionTable.ReplicaErrors,
     ];
 
+    /// <summary>Only a failure in their own shard can cause these.</summary>
+    private static readonly ConditionRule[] ShardEchoes =
+    [
+        ConditionTable.TooFewReplicas, ConditionTable.LinkDown, ConditionTable.NodeFault, ConditionTable.ErrorsRose,
+        ConditionTable.FullSyncs,
+    ];
+
+    /// <summary>Their cause stays on its server.</summary>
+    private static readonly ConditionRule[] Local =
+        [ConditionTable.HotKey, ConditionTable.Throttled, ConditionTable.KeylessLoad, ConditionTable.ClientBuffers];
+
     /// <summary>Whether another server's failure can cause it.</summary>
-    public static bool IsEcho(ConditionRule rule) => Echoes.Contains(rule);
+    public static bool IsEcho(ConditionRule rule) => ClusterEchoes.Contains(rule) || ShardEchoes.Contains(rule);
 
-    /// <summary>Both are of one group. Load and memory spread over servers, but a failure shows elsewhere only as an echo.</summary>
-    public static bool AreRelated(ConditionRule one, ConditionRule other) =>
-        one == other || one.Group != CauseGroup.Availability || CanExplain(one, other) || CanExplain(other, one);
+    /// <summary>Whether one can explain the other.</summary>
+    public static bool AreRelated(Condition one, IncidentCondition stored, Observation seen)
+    {
+        var other = ConditionTable.Of(stored.Kind);
+        var isOneServer = one.Subject == stored.Subject || one.Subject.Length == 0 || stored.Subject.Length == 0;
 
-    private static bool CanExplain(ConditionRule cause, ConditionRule effect) =>
-        IsEcho(effect) && (cause.Harm == ClientHarm.Fault || IsEcho(cause));
+        // Load and data spread over the servers, and pass from one to another with their slots.
+        if (one.Group != CauseGroup.Availability)
+        {
+            return isOneServer || !(Local.Contains(one.Rule) || Local.Contains(other));
+        }
+
+        if (isOneServer && (one.Rule == other || Leads(one.Rule, other) || Leads(other, one.Rule)))
+        {
+            return true;
+        }
+
+        var isOneShard = isOneServer || seen.ShareShard(one.Subject, stored.Subject);
+        return Spreads(one.Rule, other, isOneShard) || Spreads(other, one.Rule, isOneShard);
+    }
+
+    private static bool Leads(ConditionRule cause, ConditionRule effect) => cause == ConditionTable.LimitNear
+        ? effect == ConditionTable.ConnectionLimit || effect == ConditionTable.NodeFault : Interrupts(cause) && Interrupts(effect);
+
+    private static bool Spreads(ConditionRule cause, ConditionRule effect, bool isOneShard)
+    {
+        if (isOneShard)
+        {
+            // A second failure in a shard is an outage because of the first.
+            return Interrupts(cause) && (IsEcho(effect) || (cause == effect && cause.Harm == ClientHarm.Fault));
+        }
+
+        return ClusterEchoes.Contains(effect) && (cause == ConditionTable.ServerDown || cause == ConditionTable.Busy
+            || ClusterEchoes.Contains(cause));
+    }
+
+    private static bool Interrupts(ConditionRule rule) =>
+        rule.Harm == ClientHarm.Fault || rule == ConditionTable.Stalls || (IsEcho(rule) && rule != ConditionTable.ErrorsRose);
 }

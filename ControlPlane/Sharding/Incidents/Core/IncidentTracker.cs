@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 /// <summary>Groups lasting conditions into incidents, and follows those to their end. Not thread-safe.</summary>
 internal sealed class IncidentTracker
 {
-    /// <summary>Open and recent incidents of one cause group. Further conditions join the newest.</summary>
+    /// <summary>Open and recent incidents of one cause group. Further conditions join the newest of their kind.</summary>
     public const int MaxPerGroup = 5;
 
     /// <summary>A condition that returns within this real time reopens its incident.</summary>
@@ -15,8 +15,10 @@ internal sealed class IncidentTracker
 
     private const int MaxEndedConditions = 200;
 
-    /// <summary>Conditions of a group that begin this close together are taken to have one cause.</summary>
+    /// <summary>Related conditions that begin this close together are taken to have one cause.</summary>
     private static readonly TimeSpan Together = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan AtOnce = TimeSpan.FromSeconds(30);
 
     /// <summary>An incident that has reopened twice stays open for this long after its conditions have ended.</summary>
     private static readonly TimeSpan Probation = TimeSpan.FromMinutes(30);
@@ -48,6 +50,8 @@ internal sealed class IncidentTracker
     {
         var ended = timers.Advance(seen).ToDictionary(timer => timer.Condition.Key, timer => timer.SeenAt);
 
+        Open.ToList().ForEach(incident => DetachNewOutages(incident, seen));
+
         // An acknowledged loss may still be reported, and must not open again.
         var known = Incidents.SelectMany(i => i.AcknowledgedBy is null ? i.Active : i.Conditions).Select(c => c.Key).ToHashSet();
         foreach (var timer in timers.Lasting.Where(t => t.Condition.Rule.OpensIncident))
@@ -62,7 +66,7 @@ internal sealed class IncidentTracker
         {
             if (incident.ResolvedAt is not { } resolved)
             {
-                incidents[incident.Id] = MaybeResolve(Announcements.Decide(Refresh(incident, ended, seen), seen), seen);
+                incidents[incident.Id] = MaybeResolve(new Announcements(timers, seen).Decide(Refresh(incident, ended, seen)), seen);
             }
             else if (seen.Age(resolved) > Recent)
             {
@@ -70,6 +74,10 @@ internal sealed class IncidentTracker
             }
         }
     }
+
+    /// <summary>The real time for which each condition has held without a break, by its key.</summary>
+    public Dictionary<string, TimeSpan> Durations(Observation seen) =>
+        timers.Holding.ToDictionary(timer => timer.Condition.Key, timer => seen.Age(timer.Absence?.To ?? timer.Since));
 
     public void Replace(Incident incident) => incidents[incident.Id] = incident;
 
@@ -140,8 +148,22 @@ internal sealed class IncidentTracker
         }
 
         var item = ItemOf(present);
-        var others = present[0].Key == incident.Lead.Key ? IncidentText.Others(incident) : "";
+        var others = present[0].Key == incident.Lead.Key ? IncidentText.Others(incident, incident.Lead) : "";
         return item with { Incident = incident.Id, Detail = IncidentText.Join(item.Detail, others, IncidentText.Recurrence(incident)) };
+    }
+
+    // A server that had recovered, and then takes part in an outage, begins another story.
+    private void DetachNewOutages(Incident incident, Observation seen)
+    {
+        foreach (var stored in incident.Active.Where(_ => incident.Severity < IncidentSeverity.Critical).ToList())
+        {
+            if (timers.Find(stored.Key) is { IsOutage: true, Absence: { } gap } timer && seen.Age(gap.To) <= ConditionRule.OutageHold)
+            {
+                (timer.Since, timer.Returns, timer.Absence) = (gap.To, 0, null);
+                var conditions = incidents[incident.Id].Conditions.Select(c => c == stored ? c with { EndedAt = gap.From } : c);
+                incidents[incident.Id] = incident with { Conditions = [.. conditions] };
+            }
+        }
     }
 
     private void Admit(ConditionTimer timer, Observation seen)
@@ -179,19 +201,26 @@ internal sealed class IncidentTracker
             .Where(incident => incident.Group != CauseGroup.Other || incident.Conditions[0].Kind == condition.Rule.Kind)
             .OrderBy(incident => incident.State).ThenByDescending(incident => incident.Id).ToList();
 
-        bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
-            && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
+        // The same trouble on several servers at once is one story, unless its causes differ.
+        bool IsAlike(IncidentCondition other) => other.Kind == condition.Rule.Kind;
+        bool IsRelated(IncidentCondition other) => Explanations.AreRelated(condition, other, seen)
+            || (IsAlike(other) && (seen.Age(other.Since) - seen.Age(timer.Since)).Duration() <= AtOnce
+                && (condition.Group != CauseGroup.Availability || other.Cause == condition.Cause));
 
         // A condition stays active for a while after it has gone, but is not the cause of one that begins then.
-        bool Coincides(IncidentCondition other) => condition.Subject.Length == 0
-            || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && !(timers.Find(other.Key)?.SeenAt < timer.Since));
+        bool Overlaps(IncidentCondition other) => other.EndedAt is null && !(timers.Find(other.Key)?.SeenAt < timer.Since);
+        bool Continues(IncidentCondition other) => IsRelated(other) && (!timer.IsOutage || other.Outage || Overlaps(other));
+        bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
+            && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
+        bool Coincides(IncidentCondition other) =>
+            condition.Subject.Length == 0 || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && Overlaps(other));
 
-        bool IsRelated(IncidentCondition other) => Explanations.AreRelated(condition.Rule, ConditionTable.Of(other.Kind));
-        return group.Find(incident => incident.Active.Any(HasSubject))
-            ?? group.Find(incident => incident.Active.Where(IsRelated).Any(Coincides))
-            ?? group.Find(incident => incident.Conditions.Any(HasSubject))
-            ?? group.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
-            ?? (group.Count >= MaxPerGroup ? group[0] : null);
+        var related = group.FindAll(incident => incident.Conditions.Any(Continues));
+        return related.Find(incident => incident.Active.Where(Continues).Any(HasSubject))
+            ?? related.Find(incident => incident.Active.Where(Continues).Any(Coincides))
+            ?? related.Find(incident => incident.Conditions.Where(Continues).Any(HasSubject))
+            ?? related.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
+            ?? (group.Count >= MaxPerGroup ? group.Find(incident => incident.Conditions.Any(IsAlike)) : null);
     }
 
     private Incident Refresh(Incident incident, Dictionary<string, DateTimeOffset> ended, Observation seen)
@@ -214,14 +243,29 @@ internal sealed class IncidentTracker
             return condition with { EndedAt = ended.GetValueOrDefault(condition.Key, seen.Now) };
         }
 
-        if (timer.Condition.Severity > condition.Severity)
+        var isNewOutage = timer is { IsOutage: true, OutageSince: { } began } && began > condition.JoinedAt
+            && seen.Age(began) >= ConditionRule.OutageHold;
+        if (timer.Condition.Severity > condition.Severity || isNewOutage)
         {
             condition = Snapshot(timer, seen.Now) with { Since = condition.Since };
+        }
+
+        // A single stall may turn out to be the first of many, whose cause is clearer.
+        if (timer.Condition is { Impact: Impact.Degraded } now && now.Rule == ConditionTable.Stalls && now.Title != condition.Title)
+        {
+            condition = condition with { Title = now.Title, Evidence = now.Evidence, Cause = now.Cause };
         }
 
         // What went away during a silence is not announced when the silence ends.
         var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && timer.Gone > TimeSpan.Zero);
         var cause = condition.Cause.Length > 0 ? condition.Cause : timer.Condition.Cause;
-        return condition with { Returns = timer.Returns, Silenced = isSilenced, Cause = cause, Progress = timer.Condition.Progress };
+        return condition with
+        {
+            Returns = timer.Returns,
+            Silenced = isSilenced,
+            Cause = cause,
+            Progress = timer.Condition.Progress,
+            GoneAt = !timer.IsResumed && timer.Gone >= ConditionRule.OutageHold ? timer.SeenAt : null,
+        };
     }
 }

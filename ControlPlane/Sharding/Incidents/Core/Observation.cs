@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
@@ -14,6 +15,13 @@ internal sealed record Observation(DateTimeOffset Now, TimeSpan Elapsed, IReadOn
 
     /// <summary>Whether a condition cannot be checked now. Its absence then does not end it.</summary>
     public Func<Condition, bool> IsUnknown { get; init; } = static _ => false;
+
+    /// <summary>The shards that each server holds, by its name.</summary>
+    public ILookup<string, ShardId>? Shards { get; init; }
+
+    /// <summary>True if that is unknown, as for a primary that has failed over.</summary>
+    public bool ShareShard(string one, string other) =>
+        Shards is null || !Shards.Contains(one) || !Shards.Contains(other) || Shards[one].Intersect(Shards[other]).Any();
 
     /// <summary>The real time since a model time.</summary>
     public TimeSpan Age(DateTimeOffset at) => (Now - at) / ClockFactor;

@@ -29,7 +29,7 @@ internal static class IncidentReview
         var (since, end, servers) = (incident.Since, incident.ResolvedAt ?? now, incident.Servers);
         var actions = view.Events.Where(e => e.At >= since - Lag && e.At <= end + Lag)
             .Where(e => e.Servers.Count == 0 || servers.Count == 0 || e.Servers.Intersect(servers).Any())
-            .Take(MaxActions).Reverse().ToList();
+            .Where(e => Concerns(e, incident)).DistinctBy(e => e.Title).Take(MaxActions).Reverse().ToList();
         var rises = RisesOf(incident, view, end);
         var (helped, result) = Judge(incident, actions.FindLast(e => e.At > since && CanHelp(e)), view.Gaps, now);
         if (rises is [{ After: not null } main, ..])
@@ -40,6 +40,10 @@ internal static class IncidentReview
 
         return new IncidentReport(incident, rises, null, actions, helped, result);
     }
+
+    // No plan or setting mends a failed server.
+    private static bool Concerns(TimelineEvent e, Incident incident) => incident.Group != CauseGroup.Availability
+        || e.Kind is not (TimelineEventKind.Plan or TimelineEventKind.Settings or TimelineEventKind.LeaderChange);
 
     private static bool CanHelp(TimelineEvent e) => e.PlanState == PlanState.Done
         || e.Kind is TimelineEventKind.Restart or TimelineEventKind.Failover or TimelineEventKind.OutsideMove or TimelineEventKind.Settings;
@@ -62,9 +66,14 @@ internal static class IncidentReview
             return (null, "It was over when the control plane came back.");
         }
 
+        if (incident.IsRecovering)
+        {
+            return (null, "It has gone, and the incident ends unless it returns.");
+        }
+
         if (action is null)
         {
-            return (null, incident.ResolvedAt is null ? "It is still open." : "It ended without a change that ShardConsole could see.");
+            return (null, incident.ResolvedAt is null ? "Nothing yet. It is still open." : "It ended without a change that ShardConsole could see.");
         }
 
         var delay = (incident.ResolvedAt ?? now) - action.At;

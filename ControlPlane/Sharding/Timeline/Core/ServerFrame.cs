@@ -43,7 +43,10 @@ internal sealed record ServerFrame(
 
         var servers = Servers.Concat(later.Servers).GroupBy(figures => figures.Server, (name, both) => both.Aggregate((a, b) => new(
             name, Mean(a.Cpu, b.Cpu), Max(a.PeakCpu, b.PeakCpu), Max(a.Memory, b.Memory), Mean(a.LatencyMs, b.LatencyMs),
-            Mean(a.ErrorsPerSecond, b.ErrorsPerSecond))));
+            Mean(a.ErrorsPerSecond, b.ErrorsPerSecond))
+        {
+            HitRatio = Mean(a.HitRatio, b.HitRatio),
+        }));
         var events = Events.Concat(later.Events)
             .GroupBy(e => (e.Kind, e.Server), (_, same) => same.Aggregate((a, b) => a with { Count = a.Count + b.Count }));
         return new ServerFrame(From, later.To > To ? later.To : To, [.. servers], [.. events])

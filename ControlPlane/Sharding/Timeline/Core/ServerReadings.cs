@@ -30,7 +30,10 @@ internal static class ServerReadings
         var latency = clients?.RoundTripMs;
         return new ServerFigures(
             node.Member.Name, cpu, cpu, Known((double)node.Use.MemoryBytes / capacity.MemoryBytes), Known(latency),
-            Known(clients?.ErrorsPerSecond));
+            Known(clients?.ErrorsPerSecond))
+        {
+            HitRatio = Known(clients?.HitRatio),
+        };
     }
 
     public static ServerExplanation Leading(ServerExplanation server)

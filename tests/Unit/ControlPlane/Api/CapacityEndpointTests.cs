@@ -49,20 +49,4 @@ public sealed class CapacityEndpointTests(ApiServer server) : IClassFixture<ApiS
         Assert.Equal(
             ["2026-03-06\t10"], result.Lines.Where(line => line.Contains("\t10\t", StringComparison.Ordinal)).Select(line => line[..13]));
     }
-
-    [Fact]
-    public void A_shortage_is_announced_once_a_day_and_again_if_it_grows()
-    {
-        var memory = WebhookMemory.Fresh;
-        bool IsAnnounced(double hours, double factor)
-        {
-            var sight = new WebhookSight([], null, FakeCapacity.Report(new CapacityWhatIf(factor, null)));
-            (var events, memory) = EventFinder.Of(sight, memory, FakeCapacity.Midnight.AddHours(hours), new WebhookOptions());
-            return events.Any(e => e.Kind == WebhookKinds.CapacityShort);
-        }
-
-        Assert.Equal(
-            [false, true, false, true, false, true],
-            new[] { (0, 0.5), (1, 1), (2, 1), (3, 2), (4, 1), (28, 1) }.Select(sight => IsAnnounced(sight.Item1, sight.Item2)).ToList());
-    }
 }

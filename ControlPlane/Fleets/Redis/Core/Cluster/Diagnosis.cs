@@ -117,6 +117,10 @@ internal static class Diagnosis
             now.Users is not null || now.Setup.Dialect == MigrationDialect.None ? null : new(
                 FindingLevel.Note, "Without ACL LIST, a move is not checked for users that its target lacks.",
                 server.Run($"ACL SETUSER {user} '+acl|list'")),
+            Overflows(server, now.Info),
+            !now.Info.LacksErrorCodes ? null : new(
+                FindingLevel.Note, "The server has seen over 128 error codes and stopped counting them, so its errors are unknown.",
+                server.Run("CONFIG RESETSTAT")),
             server.HasMemoryLimit ? null : new(
                 FindingLevel.Risk,
                 "Its memory limit is unknown, and a container may have far less than its machine. Without one there is no "
@@ -135,6 +139,13 @@ internal static class Diagnosis
         ];
         return found.OfType<Finding>();
     }
+
+    // The doctor's command has only one poll, and so only the counts since the start.
+    private static Finding? Overflows(Server server, ServerInfo info) =>
+        (info.Number("sync_full"), info.Number("client_output_buffer_limit_disconnections")) is ( > 3 and var syncs, > 2 and var dropped)
+            ? new(FindingLevel.Note, $"Since its start, it has served {syncs} full syncs, and dropped {dropped} connections for their "
+                + "output buffer. Bursts of writes may overrun its replicas' limit.", server.Run("CONFIG GET client-output-buffer-limit"))
+            : null;
 
     // Since 8.6, Redis takes a list of statistics, and "yes" only at its start.
     private static bool NamesStatistics(ServerInfo info) => !info.IsValkey && info.Release >= new Version(8, 6);

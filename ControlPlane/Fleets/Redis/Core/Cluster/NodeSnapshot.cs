@@ -37,7 +37,7 @@ internal sealed record NodeSnapshot(
     public IReadOnlyDictionary<int, Footprint> Footprints { get; init; } = ImmutableDictionary<int, Footprint>.Empty;
 
     /// <summary>Its command-line client, with the flags that it needs to connect. No password is printed.</summary>
-    public string Program => $"{Info.Cli}{(Setup.UsesTls ? " --tls" : "")}{(Setup.RequiresAuth ? " --askpass" : "")}";
+    public string Program => $"{Info.Cli}{(Setup.UsesTls ? " --tls" : "")}{Setup.TlsFlags}{(Setup.RequiresAuth ? " --askpass" : "")}";
 
     /// <summary>The command line that runs "--cluster check" or "--cluster fix" through this server.</summary>
     public string Cli(string subcommand) => $"{Program} --cluster {subcommand} {Address.Unbracketed}";
@@ -80,6 +80,9 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     public bool RequiresAuth { get; init; }
 
     public bool UsesTls { get; init; }
+
+    /// <summary>The flags that give the command-line client our CA and certificate, each after a space.</summary>
+    public string TlsFlags { get; init; } = "";
 
     /// <summary>Null without CONFIG GET, and while the cluster is only watched. The password itself is never kept.</summary>
     public bool? HasPrimaryAuth { get; init; }

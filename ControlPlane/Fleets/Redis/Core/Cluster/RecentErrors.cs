@@ -25,12 +25,17 @@ internal sealed record RecentErrors(ImmutableSortedDictionary<string, DateTimeOf
     /// <summary>Longer than several polls, so that occasional errors do not make the status flap.</summary>
     private static readonly TimeSpan Kept = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan SyncsKept = TimeSpan.FromMinutes(30);
+
     private static readonly string[] Fields =
         [RejectedConnections, EvictedClients, TryAgain, OutOfMemory, .. Replies.Select(r => FieldOf(r.Code))];
 
     /// <summary>A server gives these to monitoring and replication too, our own PING included.</summary>
     private static readonly string[] Indiscriminate =
         [FieldOf("LOADING"), FieldOf("BUSY"), FieldOf("MISCONF"), FieldOf("MASTERDOWN"), FieldOf("CLUSTERDOWN")];
+
+    /// <summary>When it has served a full sync, the oldest first.</summary>
+    public ImmutableList<DateTimeOffset> FullSyncs { get; private init; } = [];
 
     public static string FieldOf(string code) => $"errorstat_{code}";
 
@@ -43,6 +48,9 @@ internal sealed record RecentErrors(ImmutableSortedDictionary<string, DateTimeOf
         var hitClients = Indiscriminate.Sum(Growth) is > 0 and var errors && errors > ClientCounters.AdministrativeRejections(before, now);
         var risen = Fields.Where(field => Growth(field) > 0 && (hitClients || !Indiscriminate.Contains(field)));
         return new(RoseAt.RemoveRange(RoseAt.Where(error => at - error.Value > Kept).Select(error => error.Key))
-            .SetItems(risen.Select(field => KeyValuePair.Create(field, at))));
+            .SetItems(risen.Select(field => KeyValuePair.Create(field, at))))
+        {
+            FullSyncs = (Growth("sync_full") > 0 ? FullSyncs.Add(at) : FullSyncs).RemoveAll(sync => at - sync > SyncsKept),
+        };
     }
 }

@@ -60,6 +60,7 @@ internal static class ServerConditions
         new("Clients blocked", ConditionTable.ClientsBlocked, (s, _) =>
             InTwoPolls(s, poll => poll.Info.HasPostponedClients && !poll.Jobs.Any(job => job.IsLive))
                 ? "Clients wait, but not for a key, so writes are probably paused. End the pause with CLIENT UNPAUSE." : null),
+        new("Full syncs repeat", ConditionTable.FullSyncs, RepeatedSyncs),
         new("Cluster bus unreachable", ConditionTable.BusUnreachable, Suspected),
         new("No failover", ConditionTable.NoFailover, NoFailover),
         .. new[] { FailureDomains.Hosts, FailureDomains.Zones }.SelectMany(domains => new ServerCondition[]
@@ -125,6 +126,20 @@ internal static class ServerConditions
             ? $"{Math.Max(topology.Unclaimed, Slot.Count - Known(server.Now!))} slots are not served: their keys get CLUSTERDOWN or "
                 + $"endless redirects. Assign them with: {server.Now!.Cli("fix")}"
             : null;
+    }
+
+    private static string? RepeatedSyncs(Server server, Topology topology)
+    {
+        if (server.Now is not { Errors.FullSyncs: { Count: > 3 } syncs } now
+            || syncs.Count < 3 + topology.Servers.Count(other => other.Line.PrimaryId == server.Id))
+        {
+            return null;
+        }
+
+        var (span, dropped) = (syncs[^1] - syncs[0], now.Info.Number("client_output_buffer_limit_disconnections"));
+        var cause = dropped >= syncs.Count / 2 ? "It drops connections whose output buffer overflows." : "Its replicas' logs say why.";
+        return now.At - syncs[^1] > syncs[^1] - syncs[^4] ? null
+            : $"The server has served {syncs.Count} full syncs in {Show.Duration(span)}. {cause} {ConditionTable.FullSyncs.Remedy}";
     }
 
     private static string? MemoryErrors(Server server)

@@ -91,12 +91,17 @@ internal sealed class ServerInfo
     public bool IsOutOfMemory => Number("maxmemory") is > 0 and var limit && limit - UsedMemory < Math.Max(limit / 100, BufferBytes)
         && (Evictable == 0 || (Evictable == 1 && Keyspace("expires") == 0));
 
-    public bool IsAtMaxClients => Number("maxclients") is > 0 and var most && Number("connected_clients") + Number("connected_slaves")
-        + Number("cluster_connections") >= most;
+    public LimitUse? Connections => Number("maxclients") is > 0 and var most
+        ? new LimitUse(Number("connected_clients") + Number("connected_slaves") + Number("cluster_connections"), most) : null;
+
+    public bool IsAtMaxClients => Connections?.Used >= Connections?.Limit;
 
     /// <summary>Redis does not report a pause. Its clients count as blocked, as those of a module's commands do.</summary>
     public bool HasPostponedClients => !IsValkey && Number("blocked_clients") > 0 && this["total_blocking_keys"] == "0"
         && Number("clients_in_timeout_table") == 0 && !Modules.Any(name => name != "vectorset");
+
+    /// <summary>Redis stops counting errors by their code after 128 codes, until CONFIG RESETSTAT.</summary>
+    public bool LacksErrorCodes => Has("errorstat_ERRORSTATS_DISABLED");
 
     public bool HasMigrationFork => Number("slot_migration_fork_in_progress") > 0;
 
@@ -147,6 +152,8 @@ internal sealed class ServerInfo
     public ServerVitals? VitalsAt(DateTimeOffset at) => Number("loading") > 0 ? null : new(at, Keys, Keyspace("expires"))
     {
         EvictedKeys = Number("evicted_keys"),
+        ExpiredKeys = Number("expired_keys") + Number("rdb_last_load_keys_expired"),
+        Connections = Connections,
         FullSyncs = Number("sync_full"),
         Flushes = calls.GetValueOrDefault("flushall").Calls + calls.GetValueOrDefault("flushdb").Calls,
         StartedEmpty = this["aof_enabled"] == "0" && this["rdb_last_load_keys_loaded"] == "0" && Number("rdb_last_load_keys_expired") == 0,

@@ -36,9 +36,10 @@ internal static class ClientCounters
         var commands = now.Commands.Where(command => !Administrative.Contains(command.Split('|')[0])).ToList();
         var calls = commands.Sum(command => Of(command, "calls"));
 
-        // A redirect counts as a rejected call.
-        var errors = commands.Sum(c => Of(c, "failed_calls") + Of(c, "rejected_calls")) - Growth("errorstat_MOVED") - Growth(
-            "errorstat_ASK");
+        // A redirect counts as a rejected call, and only its code tells it from an error.
+        var (rejected, redirects) = (commands.Sum(c => Of(c, "rejected_calls")), Growth("errorstat_MOVED") + Growth("errorstat_ASK"));
+        double? errors = now.LacksErrorCodes && rejected > 0
+            ? null : Math.Max(0, commands.Sum(c => Of(c, "failed_calls")) + rejected - Math.Max(0, redirects));
         var latencies = commands.Where(command => Of(command, "calls") > 0)
             .SelectMany(command => Percentiles, (command, p) =>
                 (Micros: now.Part($"latency_percentiles_usec_{command}", p.Name), Calls: p.Share * Of(command, "calls")))
@@ -54,10 +55,14 @@ internal static class ClientCounters
         var ofClients = now["role"] == "slave" ? Math.Clamp(lookups, 0, calls) : calls;
         return new ClientSample(before.At, after.At, new ClientFigures(
             ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
-            Percentile(0.99), Math.Max(0, errors) / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
+            Percentile(0.99), errors / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
             now.ReplicationLag)
         {
             HitRatio = lookups > 0 ? (double)Growth("keyspace_hits") / lookups : null,
-        });
+        })
+        {
+            Lookups = lookups,
+            Evidence = StallCounters.Between(old, now),
+        };
     }
 }

@@ -36,7 +36,7 @@ internal static class CommandKinds
         ["BLMPOP" or "BZMPOP", ..] => 3,
         ["BITOP" or "LMPOP" or "ZMPOP" or "SINTERCARD" or "ZDIFF" or "ZINTER" or "ZINTERCARD" or "ZUNION", ..] => 2,
         ["MSETEX" or "OBJECT" or "XGROUP" or "XINFO", ..] => 2,
-        ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO", ..] => -1,
+        ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO" or "CLUSTERSCAN", ..] => -1,
         [var command, ..] when !IsKeyless(command) => 1,
         _ => -1,
     }) is var position && position < words.Count ? position : -1;

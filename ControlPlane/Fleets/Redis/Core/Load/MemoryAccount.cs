@@ -10,6 +10,9 @@ internal static class MemoryAccount
 {
     private const double TroubleShare = 0.25;
 
+    /// <summary>No counter has the size of the tracking table. A key takes 90 bytes or more there, and each further client a few.</summary>
+    private const int BytesPerTrackedKey = 110, BytesPerTrackedItem = 20;
+
     private static readonly string[] Buffers =
     [
         "mem_aof_buffer", "mem_replicas_repl_buffer", "mem_replica_full_sync_buffer", "mem_cluster_slot_import", "mem_cluster_slot_export",
@@ -28,12 +31,41 @@ internal static class MemoryAccount
         };
     }
 
+    /// <summary>The memory of keys and values. The server's own figure includes the tracking table, and can wrap below zero.</summary>
+    public static long Dataset(ServerInfo info)
+    {
+        var reported = HasWrapped(info)
+            ? info.Number("used_memory") - info.Number("used_memory_overhead") + info.Number("mem_clients_normal")
+            : info.Number("used_memory_dataset");
+        return Math.Max(0, reported - Tracking(info));
+    }
+
+    /// <summary>An estimate.</summary>
+    public static long Tracking(ServerInfo info) =>
+        (BytesPerTrackedKey * info.Number("tracking_total_keys")) + (BytesPerTrackedItem * info.Number("tracking_total_items"));
+
+    /// <summary>Whether the keys leave too little room for the client buffers that the server reports.</summary>
+    public static bool OverstatesBuffers(ServerInfo? info, MemoryExplanation? memory) => info is not null && SharesReplies(info)
+        && 2 * memory?.Causes.Where(c => c.Kind == MemoryKind.ClientBuffers).Sum(c => c.Bytes) < info.Number("mem_clients_normal");
+
+    // Valkey counts a large value in full for each reply that only refers to it.
+    private static bool SharesReplies(ServerInfo info) => info.IsValkey && info.Release >= new Version(9, 1);
+
+    private static bool HasWrapped(ServerInfo info) => info.Number("used_memory_overhead") > info.Number("used_memory");
+
     private static List<MemoryCause> Of(ServerInfo info, IReadOnlyList<MemoryCause> stored)
     {
         var (used, clients, scripts) = (info.Number("used_memory"), info.Number("mem_clients_normal"), info.Number("used_memory_scripts"));
         var replication = info.Number("mem_replication_backlog") + info.Number("mem_clients_slaves") + Buffers.Sum(info.Number);
         var process = info.Number("used_memory_startup") + info.Number("mem_cluster_links");
-        var data = Math.Max(0, used - clients - scripts - replication - process);
+        var spare = Math.Max(0, used - scripts - replication - process - stored.Sum(part => part.Bytes));
+        if (SharesReplies(info))
+        {
+            clients = HasWrapped(info) ? 0 : Math.Min(clients, spare);
+        }
+
+        var tracking = Math.Clamp(spare - clients, 0, Tracking(info));
+        var data = Math.Max(0, used - clients - tracking - scripts - replication - process);
         var scale = Math.Min(1, data / Math.Max(1.0, stored.Sum(part => part.Bytes)));
         var named = stored.Select(part => part with { Bytes = (long)(scale * part.Bytes) }).ToList();
 
@@ -46,7 +78,7 @@ internal static class MemoryAccount
             .. named, new(MemoryKind.Data, data - named.Sum(part => part.Bytes)), new(MemoryKind.ClientBuffers, clients),
             new(MemoryKind.Replication, replication), new(MemoryKind.Scripts, scripts + heap),
             new(MemoryKind.Fork, info.Number("current_cow_size")), new(MemoryKind.Fragmentation, outside - heap - code),
-            new(MemoryKind.Other, process + code),
+            new(MemoryKind.Other, process + code), new(MemoryKind.Tracking, tracking),
         ];
     }
 
@@ -54,7 +86,7 @@ internal static class MemoryAccount
     public static string? BufferTrouble(ServerInfo info)
     {
         var (buffers, limit) = (new MemoryCause(MemoryKind.ClientBuffers, info.Number("mem_clients_normal")), info.Number("maxmemory"));
-        return limit > 0 && buffers.Bytes >= TroubleShare * limit
+        return limit > 0 && !HasWrapped(info) && buffers.Bytes >= TroubleShare * limit
             ? $"Client buffers hold {Words.Bytes(buffers.Bytes)} of its maxmemory of {Words.Bytes(limit)}. {buffers.Remedy}" : null;
     }
 }

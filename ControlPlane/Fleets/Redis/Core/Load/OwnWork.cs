@@ -18,6 +18,16 @@ internal readonly record struct OwnWork(string Name, double Least, double Most)
         var expiry = 1000 * Growth("expire_cycle_cpu_milliseconds");
         var expired = Growth("expired_keys") + Growth("expired_fields") + Growth("expired_subkeys");
         var defragged = Growth("active_defrag_hits") + Growth("active_defrag_misses");
+
+        // The server reports how long defragmentation was on, and the per cent of that time which it aims to take.
+        var effort = Math.Max(before.Number("active_defrag_running"), after.Number("active_defrag_running")) / 100.0;
+        var defrag = Math.Max(0.05 * defragged, 0.9 * effort * 1000 * Growth("total_active_defrag_time"));
+
+        // A write to a socket that answers no read and feeds no replica delivers messages.
+        var reads = Growth("total_reads_processed");
+        var fed = Math.Min(Growth("total_net_repl_output_bytes") / 32, reads * after.Number("connected_slaves"));
+        var hasSubscribers = after.Number("pubsub_channels") + after.Number("pubsub_patterns") > 0;
+        var pushes = hasSubscribers ? Math.Max(0, Growth("total_writes_processed") - reads - fed) : 0;
         var messages = Growth("cluster_stats_messages_sent") + Growth("cluster_stats_messages_received");
         var isSyncing = Growth("sync_full") > 0 || IsSyncing(before) || IsSyncing(after);
         OwnWork[] all =
@@ -28,7 +38,8 @@ internal readonly record struct OwnWork(string Name, double Least, double Most)
             // After a fork, the first write to each page copies it.
             Passing(CommandLoad.Fork, Growth("total_forks") > 0 || before.HasFork),
             new(CommandLoad.Eviction, 0, 30 * Growth("evicted_keys")),
-            new(CommandLoad.Defrag, 0.05 * defragged, 2 * defragged),
+            new(CommandLoad.Defrag, defrag, Math.Max(2 * defrag, 2 * defragged)),
+            new(CommandLoad.PubSub, 3 * pushes, 200 * pushes),
             new(CommandLoad.ClusterBus, 2 * messages, 60 * messages),
         ];
         return [.. all.Where(work => work.Most > 0)];

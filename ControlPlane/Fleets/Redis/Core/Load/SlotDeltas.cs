@@ -23,7 +23,7 @@ internal static class SlotDeltas
     private const double MaxStalledShare = 0.25;
 
     /// <summary>The share of its CPU that a server spends inside its event loop. Waking up takes the rest.</summary>
-    private const double WorkingShare = 0.75;
+    public const double WorkingShare = 0.75;
 
     /// <summary>Upper bounds for one of ShardConsole's own commands about a key.</summary>
     private const int OwnMicros = 3, OwnReplyBytes = 12;

@@ -142,9 +142,10 @@ internal sealed class SlotSizes
     public long SampledBytes(IEnumerable<int> slots) =>
         (long)slots.Sum(slot => samples[slot] is { BytesPerKey: { } perKey } sample ? (sample.Keys * perKey) + sample.OutlierBytes : 0);
 
-    private static long Dataset(ServerInfo info) => info.Number("used_memory_dataset");
+    private static long Dataset(ServerInfo info) => MemoryAccount.Dataset(info);
 
-    private static double Floor(ServerInfo info) => (KeyShare * Dataset(info)) - BaseBytes;
+    // The tracking table may be twice its estimate, which must not fall to the slots.
+    private static double Floor(ServerInfo info) => (KeyShare * Dataset(info)) - BaseBytes - MemoryAccount.Tracking(info);
 
     private static double Noise(long dataset) => Math.Max(NoiseBytes, NoiseShare * dataset);
 

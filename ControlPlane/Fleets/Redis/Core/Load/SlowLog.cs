@@ -13,6 +13,9 @@ internal sealed record LoggedCommand(long Id, long Amount, string Command, byte[
     /// <summary>The server has cut the key, so its slot and size are unknown. The length is configurable, so only its note tells.</summary>
     public bool IsCut => Key.AsSpan().EndsWith(" more bytes)"u8);
 
+    /// <summary>It stalled the server, whose CPU time confirms that.</summary>
+    public bool IsStall { get; init; }
+
     /// <param name="commands">Those that the server has run. No other text becomes a command's name.</param>
     public static LoggedCommand Of(long id, long amount, IReadOnlyList<byte[]> arguments, IEnumerable<string> commands)
     {
@@ -46,10 +49,11 @@ internal sealed class SlowLog
     private Dictionary<KeyName, Entry> entries = [];
 
     /// <summary>The costliest first.</summary>
-    public IReadOnlyList<CostlyKey> Keys => [.. entries.Values.Where(e => e.Key.IsBig || e.Count >= LeastEntries).Select(e => e.Key)];
+    public IReadOnlyList<CostlyKey> Keys =>
+        [.. entries.Values.Where(e => e.Key.IsBig || e.Key.HasStalled || e.Count >= LeastEntries).Select(e => e.Key)];
 
     /// <summary>False for a cheap command on a small key. A quota holds the server most often during those of its hottest key.</summary>
-    public static bool IsCredible(CostlyKey key, ServerInfo info) => key.IsBig || key.LongestMs is null
+    public static bool IsCredible(CostlyKey key, ServerInfo info) => key.IsBig || key.HasStalled || key.LongestMs is null
         || info.Part($"cmdstat_{key.Command}", "usec_per_call") is null or >= CheapMicros
         || info.Part($"latency_percentiles_usec_{key.Command}", "p99.9") >= CheapTailMicros;
 
@@ -72,7 +76,10 @@ internal sealed class SlowLog
             var key = new CostlyKey(
                 same.First().Entry.IsCut ? same.Key with { Slot = -1 } : same.Key, same.First().Entry.Command, known?.Key.Bytes,
                 (known?.Key.Millicores ?? 0) + (weight * micros / intervalMs),
-                times.Max(found => found.Entry.Amount / (double?)1000) ?? known?.Key.LongestMs);
+                times.Max(found => found.Entry.Amount / (double?)1000) ?? known?.Key.LongestMs)
+            {
+                HasStalled = times.Exists(found => found.Entry.IsStall),
+            };
             next[same.Key] = new Entry(key, (known?.Count ?? 0) + same.Count(), now);
         }
 

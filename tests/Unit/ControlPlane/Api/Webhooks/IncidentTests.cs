@@ -46,6 +46,32 @@ public sealed class IncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task A_shortage_is_announced_once_a_day_and_again_if_it_grows()
+    {
+        await AddAsync("json", "capacity-short");
+        var counts = new List<int>();
+        foreach (var (hours, factor) in new[] { (0, 0.5), (1, 1), (1, 1), (1, 2), (1, 1), (24, 1) })
+        {
+            counts.Add((await StepsAsync((60 * hours, Calm with { Capacity = FakeCapacity.Report(new(factor, null)) }, 0))).Count);
+        }
+
+        Assert.Equal([0, 1, 1, 2, 2, 3], counts);
+    }
+
+    [Fact]
+    public async Task Skill_is_lost_once_until_it_was_really_better()
+    {
+        await AddAsync("json", "skill-lost");
+        var counts = new List<int>();
+        foreach (var skill in new[] { 0.2, -0.04, -0.06, -0.02, -0.3, double.NaN, 0.01, -0.2 })
+        {
+            counts.Add((await StepsAsync((1, Calm with { Skill = skill }, 0))).Count);
+        }
+
+        Assert.Equal([0, 0, 1, 1, 1, 1, 1, 2], counts);
+    }
+
+    [Fact]
     public async Task PagerDuty_gets_a_trigger_and_its_resolution_and_a_worse_status_is_a_new_incident()
     {
         await AddAsync("pagerduty", "cluster-status");

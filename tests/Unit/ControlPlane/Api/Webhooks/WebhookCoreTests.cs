@@ -12,8 +12,6 @@ public sealed class WebhookCoreTests
 {
     private static readonly DateTimeOffset Now = TestClock.Start;
     private static readonly WebhookOptions Options = new() { MaxAttempts = 4, FirstRetrySeconds = 5, MaxRetrySeconds = 15, NodeLostSeconds = 10 };
-    private static readonly string[] Lost = ["n2"];
-
     [Fact]
     public void A_signature_is_the_one_that_any_hmac_library_makes() =>
         // printf '1772452800.{"a":1}' | openssl dgst -sha256 -hmac whs_test
@@ -64,44 +62,19 @@ public sealed class WebhookCoreTests
     [InlineData("plan-stale", "why", WebhookKinds.PlanStale)]
     [InlineData("plan-approved", "why", WebhookKinds.PlanApproved)]
     [InlineData("plan-scheduled", "why", WebhookKinds.PlanApproved)]
-    [InlineData("move-ended", "migration 7: cancelled", WebhookKinds.MigrationFailed)]
-    [InlineData("move-ended", "migration 7: done", null)]
-    [InlineData("move-ended", "migration 0: refused: the segment changed its owner", null)]
-    [InlineData("move-ended", "leadership of s3: refused: no leader", null)]
-    [InlineData("move-ended", "leadership of s3: n2 did not take over s3", WebhookKinds.MigrationFailed)]
+    [InlineData("move-failed", "migration 7: cancelled", WebhookKinds.MigrationFailed)]
+    [InlineData("move-ended", "migration 7: cancelled", null)]
     [InlineData("move-started", "segment 3", null)]
     [InlineData("key-created", "operator", null)]
     public void Rows_of_the_audit_tell_of_plans_and_migrations(string action, string detail, string? kind) => Assert.Equal(
         kind, EventFinder.Of(new AuditRow { Id = 1, At = Now, By = "ann", Action = action, Subject = "move 1", Detail = detail, Plan = "7c1e94d05b2a" })?.Kind);
 
     [Fact]
-    public void A_node_is_lost_once_when_it_was_away_for_long_and_again_after_it_was_back()
+    public void Slack_gets_a_key_with_colons_as_code()
     {
-        var told = new List<string>();
-        var memory = WebhookMemory.Fresh;
-        foreach (var (second, away) in new[] { (0, true), (9, true), (10, true), (11, true), (12, false), (13, true), (22, true), (23, true) })
-        {
-            var (events, after) = EventFinder.Of(new WebhookSight(away ? Lost : [], null), memory, Now.AddSeconds(second), Options);
-            told.AddRange(events.Select(e => $"{second} {e.Kind} {e.Subject}"));
-            memory = after;
-        }
+        var e = new WebhookEvent(WebhookKinds.Test, Now, "", "At 12:30:00 the key user:100:feed, or feed:*.", "", "", "", "/");
 
-        Assert.Equal(["10 node-lost n2", "23 node-lost n2"], told);
-    }
-
-    [Fact]
-    public void Skill_is_lost_once_until_it_was_really_better()
-    {
-        var told = new List<double>();
-        var memory = WebhookMemory.Fresh;
-        foreach (var skill in new[] { 0.2, -0.04, -0.06, -0.02, -0.3, double.NaN, 0.01, -0.2 })
-        {
-            var (events, after) = EventFinder.Of(new WebhookSight([], skill), memory, Now, Options);
-            told.AddRange(events.Select(_ => skill));
-            memory = after;
-        }
-
-        Assert.Equal([-0.06, -0.2], told);
+        Assert.Contains("At 12:30:00 the key `user:100:feed`, or `feed:*`.", WebhookBody.Of("slack", e, 1, "shop", ""), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class WebhookDriverTests : IDisposable
         store = new WebhookStore(database, options);
         sender = new WebhookSender(receiver, vault, options, "orders-eu", time);
         desk = new WebhookDesk(database, store, sender, vault, audit, options, time);
-        health = new HealthMonitor(fleet, new FleetOptions(), time, NullLogger<HealthMonitor>.Instance);
+        health = new HealthMonitor(fleet, new(), new FleetOptions(), time, NullLogger<HealthMonitor>.Instance);
         driver = NewDriver();
     }
 
@@ -288,20 +288,6 @@ public sealed class WebhookDriverTests : IDisposable
         var delivery = await store.AddAsync(1, new WebhookEvent(WebhookKinds.Test, time.GetUtcNow(), "A test", "", "ann", "ops", "", "/"), default);
 
         Assert.Contains("Link-local addresses", (await real.SendAsync(row, delivery, default)).Error, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_lost_node_is_told_when_a_node_has_been_heard_before()
-    {
-        await AddAsync("ops");
-        fleet.State = Reports.State() with { Nodes = [.. Reports.State().Nodes.Select(n => n.Member.Name == "n2" ? n with { Health = NodeHealth.Dead } : n)] };
-        await StepAsync();
-        time.Advance(TimeSpan.FromSeconds(options.NodeLostSeconds));
-        await StepAsync();
-        await StepAsync();
-
-        Assert.Equal(["node-lost"], receiver.Taken.Select(t => t.Event));
-        Assert.Contains("Node n2", receiver.Taken[0].Body, StringComparison.Ordinal);
     }
 
     [Fact]

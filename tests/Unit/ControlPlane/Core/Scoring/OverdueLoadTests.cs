@@ -9,6 +9,10 @@ public sealed class OverdueLoadTests
     private static readonly float[] Usual = [30, 20, 50];
 
     [Fact]
+    public void A_peak_that_is_far_too_high_hides_no_gradual_one_after_it() =>
+        Assert.Equal([100, 1000], Means(Board(Measured(60, 40, 50), step => step < 3 ? 10 : Math.Min(20, step + 1)), 0, 1, 22));
+
+    [Fact]
     public void A_peak_that_has_begun_takes_its_measured_height_and_keeps_its_end() =>
         Assert.Equal([250, 250, 50], Means(Board(Measured(150, 100, 50)), 0, 0, 5, 6));
 

@@ -15,13 +15,39 @@ public sealed class MemoryMeterTests
     private int polls;
 
     [Fact]
+    public void A_minute_of_growth_predicts_nothing_a_quarter_of_an_hour_ahead() =>
+        Assert.Null(Enumerable.Range(0, 13).Select(poll => Poll(jobs: poll / 2)).ToList()[^1].FullAt);
+
+    [Fact]
+    public void The_tracking_table_is_no_data()
+    {
+        var memory = Poll(fields: "used_memory:85000000 tracking_total_keys:225000 tracking_total_items:225000");
+
+        Assert.Equal(29_250_000, memory.Causes.Single(cause => cause.Kind == MemoryKind.Tracking).Bytes);
+        Assert.Equal(3_000_000, MemoryAccount.Dataset(new("used_memory_dataset:25000000\ntracking_total_keys:200000")));
+    }
+
+    [Theory]
+    [InlineData(150)]
+    [InlineData(51)]
+    public void Replies_that_share_a_value_are_no_buffers(int counted)
+    {
+        var fields = $"valkey_version:9.1.0 used_memory:55000000 used_memory_overhead:{counted}900000 mem_clients_normal:{counted}000000";
+
+        var memory = Poll(fields: fields);
+
+        Assert.Equal("user:", memory.Causes[0].Name);
+        Assert.True(MemoryAccount.OverstatesBuffers(new(fields.Replace(' ', '\n')), memory));
+    }
+
+    [Fact]
     public void A_small_prefix_that_grows_comes_first_with_the_time_of_the_limit()
     {
-        var memory = Enumerable.Range(0, 11).Select(poll => Poll(jobs: 2 * poll)).ToList()[^1];
+        var memory = Enumerable.Range(0, 21).Select(poll => Poll(jobs: 2 * poll)).ToList()[^1];
 
         var growing = Assert.Single(memory.Causes, cause => cause.BytesPerSecond > 0);
         Assert.Equal(("job:", growing), (growing.Name, memory.Causes[0]));
-        Assert.Equal(50 + (125 / 0.4), (memory.FullAt!.Value - DateTimeOffset.UnixEpoch).TotalSeconds, 1.0);
+        Assert.Equal(100 + (105 / 0.4), (memory.FullAt!.Value - DateTimeOffset.UnixEpoch).TotalSeconds, 1.0);
     }
 
     [Fact]
@@ -71,12 +97,13 @@ public sealed class MemoryMeterTests
     public void Steady_memory_gets_remedies_only_above_half_of_a_limit(long jobs, long container, bool hasRemedies) =>
         Assert.Equal(hasRemedies, Poll(jobs, container: container).Causes.Any(cause => cause.Remedy.Length > 0));
 
-    private MemoryExplanation Poll(long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000, long missed = 0)
+    private MemoryExplanation Poll(
+        long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000, long missed = 0, string fields = "")
     {
         var used = Megabyte * (55 + jobs + buffers);
         var info = new ServerInfo(
             $"maxmemory:{200 * Megabyte}\nused_memory:{used}\nused_memory_rss:{used + (Megabyte * gaps)}\n"
-            + $"mem_clients_normal:{Megabyte * buffers}");
+            + $"mem_clients_normal:{Megabyte * buffers}\n{fields.Replace(' ', '\n')}");
         var lines = NodeEntry.ParseAll($"{new string('a', 40)} :0@0 myself,master - 0 0 0 connected");
         var now = new NodeSnapshot(new("a", 1), DateTimeOffset.UnixEpoch.AddSeconds(5 * polls++), info, true, lines, new(default, default));
         MemoryCause[] stored =

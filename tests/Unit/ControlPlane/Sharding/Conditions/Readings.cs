@@ -33,6 +33,12 @@ internal sealed record Readings
 
     public long Keys { get; init; } = 50_000;
 
+    /// <summary>The per cent of its lookups that miss. Above 10, it also evicts.</summary>
+    public int Misses { get; init; } = 10;
+
+    /// <summary>How long a probe waits for it in each poll.</summary>
+    public int StallMs { get; init; }
+
     public long Flushes { get; init; }
 
     /// <summary>The error code with which it answers a hundred requests in each reading.</summary>

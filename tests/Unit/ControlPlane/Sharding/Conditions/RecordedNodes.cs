@@ -16,6 +16,7 @@ internal sealed class RecordedNodes(ClientHistory clients) : IRecordedCluster
     private readonly NodeMeter[] meters = [new(1, 10), new(1, 10), new(1, 10)];
     private readonly Dictionary<string, long>[] errors = [[], [], []];
     private readonly Dictionary<NodeId, Heard> heard = [];
+    private readonly Dictionary<NodeId, long> misses = [];
     private long sequence = 100;
 
     public FleetState Poll(Readings first, DateTimeOffset now)
@@ -56,6 +57,8 @@ internal sealed class RecordedNodes(ClientHistory clients) : IRecordedCluster
             sent[code] = sent.GetValueOrDefault(code) + 100;
         }
 
+        var extra = misses[node.Id] = misses.GetValueOrDefault(node.Id) + read.Misses - 10;
+        var (hits, missed) = ((90 * sequence) - extra, (10 * sequence) + extra);
         var resident = 200_000_000 + read.Memory + read.Buffers;
         var status = new NodeStatus(1, 1, new(read.Millicores, resident, 0, read.Network), read.Connections, default, false, [], [])
         {
@@ -63,8 +66,8 @@ internal sealed class RecordedNodes(ClientHistory clients) : IRecordedCluster
             Account = new(
                 new Dictionary<string, long> { ["keys"] = (long)(1000 * read.KeylessMillicores) }, [],
                 new(read.Memory, Readings.MaxMemory, read.Policy, resident, 1L << 33, read.Memory, 0, read.Buffers, 0, 0),
-                new(read.Keys, Math.Min(read.Keys, 1000), 0, read.Flushes),
-                new(100 * sequence, 900 * sequence, 90 * sequence, 10 * sequence, sent.ToDictionary(), 0, Readings.MaxClients, false)),
+                new(read.Keys, Math.Min(read.Keys, 1000), extra, read.Flushes),
+                new(100 * sequence, 900 * sequence, hits, missed, sent.ToDictionary(), 0, Readings.MaxClients, false)),
         };
         var load = Reports.Load(0, reads: 100, cpuMicros: (long)(1000 * (read.Millicores - read.KeylessMillicores)));
         return new LoadReport("c-1", node.Id, 1, sequence, at.ToUnixTimeMilliseconds(), 1000, [load], [], read.Node.Status(status));

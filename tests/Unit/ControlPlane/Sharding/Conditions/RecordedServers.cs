@@ -68,10 +68,13 @@ internal sealed class RecordedServers(ServerKinds engine, ClientHistory clients)
             sent[code] = sent.GetValueOrDefault(code) + 100;
         }
 
+        long Grown(string counter, long by) => (last?.Info.Number(counter) ?? 0) + by;
         var info = new ServerInfo($"""
             {(engine == ServerKinds.Valkey ? "valkey_version:9.0.3" : "redis_version:8.8.0")} run_id:{number} aof_enabled:0
             used_cpu_user:1 used_cpu_sys:1 rdb_bgsave_in_progress:0 master_repl_offset:1 availability_zone:{cluster.Zones[number]}
-            used_memory:{read.Memory + read.Buffers} maxmemory:{Readings.MaxMemory} maxmemory_policy:{read.Policy} evicted_keys:0
+            used_memory:{read.Memory + read.Buffers} maxmemory:{Readings.MaxMemory} maxmemory_policy:{read.Policy}
+            evicted_keys:{Grown("evicted_keys", read.Misses - 10)} keyspace_hits:{Grown("keyspace_hits", 5 * (100 - read.Misses))}
+            keyspace_misses:{Grown("keyspace_misses", 5 * read.Misses)} cmdstat_get:calls={100 * now.ToUnixTimeSeconds()},usec=1
             mem_clients_normal:{read.Buffers} connected_clients:{read.Connections} maxclients:{Readings.MaxClients}
             db0:keys={read.Keys},expires={Math.Min(read.Keys, 1000)} cmdstat_flushall:calls={read.Flushes},usec=1
             cmdstat_set:calls=9,rejected_calls={sent.Values.Sum()}

@@ -13,6 +13,31 @@ public sealed class ScenarioTests
         where rule.Scope.Engines.HasFlag(engine)
         select (rule.Kind, $"{engine}"));
 
+    [Theory]
+    [InlineData(ServerKinds.Nodes)]
+    [InlineData(ServerKinds.Valkey)]
+    internal async Task A_server_whose_keys_mostly_expire_is_a_cache_before_it_evicts(ServerKinds engine)
+    {
+        using var scene = new ConditionScene(engine) { First = new() { Policy = "volatile-lru", Keys = 1100 } };
+
+        await scene.PollAsync();
+
+        Assert.True(scene.World.Fleet.State.Nodes[0].Evicts);
+    }
+
+    [Theory]
+    [InlineData(ServerKinds.Nodes)]
+    [InlineData(ServerKinds.Valkey)]
+    internal async Task A_few_new_counters_are_not_blamed_for_the_growth_of_a_cache(ServerKinds engine)
+    {
+        using var scene = new ConditionScene(engine);
+        for (var poll = 0; poll < 20; poll++)
+        {
+            scene.First = new() { Policy = "volatile-lru", Keys = scene.First.Keys + 4, Memory = scene.First.Memory + 1_000_000 };
+            Assert.Empty(await scene.PollAsync());
+        }
+    }
+
     [Fact]
     public void Every_row_has_a_scenario() =>
         Assert.Equal(ConditionTable.All.Select(rule => rule.Kind).Order(), Scenarios.All.Keys.Order());

@@ -16,7 +16,7 @@ public sealed class HealthMonitorTests : IDisposable
     private readonly SaidLog<HealthMonitor> log = new();
     private readonly HealthMonitor monitor;
 
-    public HealthMonitorTests() => monitor = new HealthMonitor(fleet, new FleetOptions(), time, log);
+    public HealthMonitorTests() => monitor = new HealthMonitor(fleet, new(), new FleetOptions(), time, log);
 
     public void Dispose() => monitor.Dispose();
 

@@ -19,7 +19,7 @@ using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Sharding.Incidents;
 
-/// <summary>The conditions that only Prometheus rules read, from their sources to the metric's input.</summary>
+/// <summary>The conditions that Prometheus rules read, from their sources to the metric's input.</summary>
 public sealed class AdvisoryTests : RolloutCase
 {
     private static readonly ForecastFrame Forecast = new(TestClock.Start, LoadMetric.Cpu, [], [], [], [], [], [], [], []);
@@ -100,8 +100,9 @@ public sealed class AdvisoryTests : RolloutCase
     private static async Task<string> LastingAsync(RecordingPlane plane, int minutes, FleetState? state = null)
     {
         await plane.RunAsync(60 * minutes, state ?? HealthWorld.Serving());
-        Assert.Empty(plane.Get<IncidentMonitor>().Open!);
-        return string.Join(' ', plane.Get<IncidentMonitor>().Lasting.Select(condition => condition.Kind));
+        var kinds = string.Join(' ', plane.Get<IncidentMonitor>().Lasting.Select(condition => condition.Kind));
+        Assert.Equal(kinds == "migration-stalled" ? 1 : 0, plane.Get<IncidentMonitor>().Open!.Count);
+        return kinds;
     }
 
     private static class BrokenJob

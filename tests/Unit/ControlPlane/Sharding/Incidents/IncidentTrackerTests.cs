@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.Support;
 
@@ -14,6 +15,62 @@ public sealed class IncidentTrackerTests
     private Incident Only => Assert.Single(tracker.Incidents);
 
     private List<NeedsYou> Items => tracker.ActionItems(seen);
+
+    [Theory]
+    [InlineData("full-syncs", "stalls", 2, 2)]
+    [InlineData("full-syncs", "stalls", 1, 1)]
+    [InlineData("server-down", "server-down", 2, 2)]
+    [InlineData("server-down", "link-down", 2, 2)]
+    [InlineData("server-down", "link-down", 1, 1)]
+    [InlineData("server-down", "cluster-fail", 2, 1)]
+    [InlineData("keyless-load", "saturated", 2, 2)]
+    public void Two_servers_share_an_incident_only_if_one_explains_the_other(string first, string second, ushort shard, int incidents)
+    {
+        string[] servers = ["a", "b"];
+        seen = seen with { Shards = servers.ToLookup(name => name, name => new ShardId(name == "a" ? (ushort)1 : shard)) };
+
+        Run(60, ConditionTable.Of(first).On("a", "", ""));
+        Run(300, ConditionTable.Of(first).On("a", "", ""), ConditionTable.Of(second).On("b", "", ""));
+
+        Assert.Equal(incidents, tracker.Open.Count());
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(200)]
+    public void An_outage_is_not_dated_back_to_a_failure_that_had_ended(int up)
+    {
+        Run(150, Down("a"));
+        Run(up);
+        var began = seen.Now + seen.Elapsed;
+        Run(30, Down("a") with { Impact = Impact.Outage }, Down("b") with { Impact = Impact.Outage });
+
+        var outage = Assert.Single(tracker.Open);
+        Assert.Equal((2, began, 2, 0), (outage.Id, outage.Since, outage.Servers.Count, outage.Recurrences));
+    }
+
+    [Theory]
+    [InlineData("server-down", "a")]
+    [InlineData("cluster-fail", "b")]
+    public void An_outage_that_a_failover_has_ended_hides_no_later_one(string kind, string server)
+    {
+        Run(20, Down("a") with { Impact = Impact.Outage });
+        Run(90, Down("a"));
+        Run(20, ConditionTable.Of(kind).On(server, "fails", "") with { Impact = Impact.Outage }, Down("a"));
+
+        Assert.Equal(2, Only.Revision);
+    }
+
+    [Fact]
+    public void The_story_keeps_its_cause_after_that_has_ended()
+    {
+        var echo = ConditionTable.ShardsUnavailable.On("", "The cluster is down", "");
+        Run(130, Down("a"), echo);
+        Run(90, echo);
+        Run(20);
+
+        Assert.Equal(("a is down. Also: The cluster is down.", true), (IncidentText.Happened(Only), Only.IsRecovering));
+    }
 
     [Fact]
     public void An_open_incident_hides_neither_another_server_nor_a_worse_state()
@@ -172,14 +229,14 @@ public sealed class IncidentTrackerTests
     }
 
     [Theory]
-    [InlineData("a", 1)]
-    [InlineData("b", 2)]
-    public void A_connection_limit_hides_no_outage(string failing, int incidents)
+    [InlineData("a")]
+    [InlineData("b")]
+    public void A_connection_limit_hides_no_outage(string failing)
     {
         var limit = ConditionTable.ConnectionLimit.On("a", "a is at maxclients", "");
         Run(10, limit);
         Run(20, limit, Down(failing) with { Impact = Impact.Outage });
-        Assert.Equal((incidents, 2), (tracker.Open.Count(), tracker.Open.Sum(incident => incident.Revision)));
+        Assert.Equal((2, 2), (tracker.Open.Count(), tracker.Open.Sum(incident => incident.Revision)));
     }
 
     [Theory]

@@ -23,7 +23,7 @@ internal sealed class OrdinaryCache(int seed)
 
     private readonly Random random = new(seed);
     private readonly ScoreBoard calm = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840 }.Loaded(470, 470, 470).Board();
-    private CacheDisplacement displacement = new();
+    private LimitConditions limits = new();
     private Dictionary<int, PrimaryMark> marks = [];
     private Topology? topology;
     private EpisodeLog episodes = EpisodeLog.Empty;
@@ -68,7 +68,7 @@ internal sealed class OrdinaryCache(int seed)
             [
                 .. losses, .. HealthCheck.Of(state, Can, isResponding: true).Conditions, .. PlanConditions.OfPlans(Plans, state),
                 .. new LoadConditions(state, board, episodes, new Relief(Plans, state, 0.7), ClusterTerms.OwnNodes, _ => null).Find(),
-                .. displacement.Observe(state, ClusterTerms.OwnNodes),
+                .. limits.Observe(state, ClusterTerms.OwnNodes),
             ]);
             Tracker.Observe(seen);
             Listed.UnionWith(Tracker.ActionItems(seen).Select(item => item.Title));
@@ -107,7 +107,7 @@ internal sealed class OrdinaryCache(int seed)
     public void RestartControlPlane()
     {
         Now = Now.AddSeconds(30);
-        (Tracker, displacement, topology) = (new([.. Tracker.Incidents], Tracker.Incidents.Count(), Now), new(), null);
+        (Tracker, limits, topology) = (new([.. Tracker.Incidents], Tracker.Incidents.Count(), Now), new(), null);
     }
 
     private FleetState Poll()

@@ -11,6 +11,22 @@ public sealed class OrdinaryCacheTests
     private Incident Only => Assert.Single(cache.Tracker.Incidents);
 
     [Theory]
+    [InlineData(0, 1)]
+    [InlineData(99_000, 0)]
+    public void A_shard_that_returns_empty_has_lost_its_keys_unless_they_expired(int expired, int losses)
+    {
+        var server = cache.Servers[0];
+        server.Permanent = 0;
+        cache.Run(5);
+        server.IsUp = false;
+        cache.Run(180);
+        (server.IsUp, server.Run, server.Expiring, server.Fields) = (true, 1, 900, $"aof_enabled:1 expired_keys:{expired}");
+        cache.Run(5);
+
+        Assert.Equal(losses, cache.Tracker.Open.Count(incident => incident.NeedsAcknowledgement));
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(2, Traits = ["Tier", "Slow"])]
     [InlineData(3, Traits = ["Tier", "Slow"])]

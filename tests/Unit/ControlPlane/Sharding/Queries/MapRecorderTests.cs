@@ -22,6 +22,7 @@ public sealed class PostgresMapRecorderTests() : MapRecorderTests(PostgresServer
 
 public abstract class MapRecorderTests : IDisposable
 {
+    private readonly FleetOptions polls = new();
     private readonly PlanWorld world;
     private MapRecorder recorder;
 
@@ -40,6 +41,16 @@ public abstract class MapRecorderTests : IDisposable
         recorder.Dispose();
         world.Dispose();
         GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task The_time_between_two_rare_polls_is_no_gap()
+    {
+        polls.AliveSeconds = 65;
+        await SeeAsync(0, State);
+        await SeeAsync(30, State);
+
+        Assert.False(recorder.Timeline.IsAssumed(At(0), At(30)));
     }
 
     [Fact]
@@ -197,7 +208,7 @@ public abstract class MapRecorderTests : IDisposable
 
     private MapRecorder NewRecorder() => new(
         world.Fleet, new MapStore(world.Database), world.Plans, new HistoryOptions(), world.Clock, world.Real,
-        NullLogger<MapRecorder>.Instance);
+        polls, NullLogger<MapRecorder>.Instance);
 
     private Task SeeAsync(double second, FleetState state)
     {

@@ -42,6 +42,7 @@ public sealed class RolloutRetryTests : RolloutCase
         Assert.Equal((PlanState.Failed, $"2 done, 1 failed: move 2 cancelled: {Slow}"), (ended.State, ended.Log[^1].Reason));
 
         // What a webhook tells of it.
+        Assert.Equal("move 2", Assert.Single(await World.Audit.ListAsync(0, 50, default), e => e.Action == "move-failed").Subject);
         Assert.Contains(await World.Audit.ListAsync(0, 50, default), e => (e.Action, e.Subject, e.Detail) == ("move-ended", "move 2", $"migration 30: cancelled ({Slow})"));
     }
 

@@ -52,6 +52,20 @@ public abstract class TimelineTests : IDisposable
     }
 
     [Fact]
+    public async Task The_mean_of_an_hour_follows_a_slow_ramp()
+    {
+        var store = plane.Get<ServerHistoryStore>();
+        for (var step = 0; step < 120; step++)
+        {
+            var (at, cpu) = (Start.AddSeconds(30 * step), 0.1 + (0.1 * step / 119));
+            await store.AppendAsync([new(at, at.AddSeconds(30), [new("n1", cpu, cpu, 0, 0, 0) { HitRatio = 0.7 }], [])], [], default);
+        }
+
+        var hour = (await store.FindAsync(60, Start, default))!.Servers[0];
+        Assert.Equal((0.15, 0.7), (hour.Cpu, hour.HitRatio));
+    }
+
+    [Fact]
     public async Task An_incident_survives_a_restart_without_a_second_message()
     {
         await plane.RunAsync(5, Cluster());
