@@ -27,4 +27,8 @@ internal sealed record Blocker(BlockerKind Kind, double Ms, string? Command = nu
 /// <summary>What a server's counters show of one interval, for explaining a stall in it.</summary>
 /// <param name="CpuMs">Null if it is unknown.</param>
 /// <param name="Blockers">Every kind that the engine reports, even if it took no time.</param>
-internal sealed record StallEvidence(double? CpuMs, IReadOnlyList<Blocker> Blockers);
+internal sealed record StallEvidence(double? CpuMs, IReadOnlyList<Blocker> Blockers)
+{
+    /// <summary>It was a replica without readers, so no client can have waited.</summary>
+    public bool WasUnused { get; init; }
+}

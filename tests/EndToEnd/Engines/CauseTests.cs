@@ -94,6 +94,16 @@ public sealed class CauseTests
     }
 
     [Fact]
+    public async Task Under_a_policy_that_ignores_reads_the_search_for_hot_keys_is_off()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Redis8, ["maxmemory-policy allkeys-lrm"]);
+
+        await scene.Steering.ReportsAsync(scene.Cluster.A, 3);
+
+        Assert.Contains("LRM", scene.Steering.Node(scene.Cluster.A).Account!.NoHotKeys, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_key_that_grows_among_small_ones_is_found_and_counted_once()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: cluster => cluster.FillAsync([300], keysPerSlot: 100));

@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
-/// <summary>The events that stand for one condition each. An event is raised unless it is open, and holds while its condition does.</summary>
+/// <summary>The events that stand for one condition each. Each is raised once, and holds while its condition does.</summary>
 internal sealed class ConditionEvents(WebhookSight sight, WebhookOptions options, DateTimeOffset now)
 {
     public IEnumerable<WebhookEvent> New(IReadOnlyDictionary<string, OpenEvent> open) =>

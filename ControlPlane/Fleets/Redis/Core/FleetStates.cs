@@ -151,7 +151,9 @@ internal static class FleetStates
             Aliases = server.Aliases,
             LacksMemoryLimit = !server.HasMemoryLimit,
             Vitals = server.Now?.Info.VitalsAt(server.Now.At),
-            Evicts = info?.IsFullByDesign == true && !server.IsCapped,
+
+            // A replica that has restarted is empty until its sync, and then holds what its primary does.
+            Evicts = !server.IsCapped && (info?.IsFullByDesign == true || shard?.Primary.Latest?.Info.IsFullByDesign == true),
             RefusesPolls = server.PollError != PollError.None,
         };
     }

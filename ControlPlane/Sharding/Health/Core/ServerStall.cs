@@ -7,6 +7,9 @@ namespace ShardConsole.ControlPlane.Sharding.Health.Core;
 /// <param name="Millicores">The server's mean CPU around it; null if that is unknown.</param>
 internal sealed record ServerStall(ProbeWait Wait, IReadOnlyList<Blocker> Blockers, double? Millicores)
 {
+    /// <inheritdoc cref="StallEvidence.WasUnused"/>
+    public bool WasUnused { get; init; }
+
     /// <summary>The blocker that accounts for most of it; otherwise null.</summary>
     public Blocker? Cause => Blockers.Where(blocker => 2 * blocker.Ms > Wait.Ms).MaxBy(blocker => blocker.Ms);
 
@@ -16,6 +19,9 @@ internal sealed record ServerStall(ProbeWait Wait, IReadOnlyList<Blocker> Blocke
         var around = samples.Where(s => s.Evidence is not null && s.To >= wait.From.AddSeconds(-1) && s.From <= wait.To).ToList();
         var isMeasured = around.Count > 0 && around.TrueForAll(sample => sample.Evidence!.CpuMs is not null);
         var millicores = isMeasured ? around.Sum(sample => sample.Evidence!.CpuMs) / around.Sum(sample => sample.Seconds) : null;
-        return new ServerStall(wait, [.. around.SelectMany(sample => sample.Evidence!.Blockers)], millicores);
+        return new ServerStall(wait, [.. around.SelectMany(sample => sample.Evidence!.Blockers)], millicores)
+        {
+            WasUnused = around is [{ Evidence.WasUnused: true }, ..],
+        };
     }
 }

@@ -26,13 +26,8 @@ internal static class StallConditions
         FleetNode node, FleetState state, IEnumerable<ProbeWait> waits, IReadOnlyList<ClientSample> samples, DateTimeOffset now)
     {
         var latest = samples.Count > 0 ? samples[^1] : null;
-        if (!(latest?.Figures.CommandsPerSecond > 0) && !state.Map.Shards.Any(shard => shard.PreferredLeader == node.Id))
-        {
-            return null;
-        }
-
         var stalls = waits.Where(wait => latest?.To >= wait.To || now - wait.To > EvidenceWait)
-            .Select(wait => ServerStall.Of(wait, samples)).Where(stall => Counts(stall, node, state)).ToList();
+            .Select(wait => ServerStall.Of(wait, samples)).Where(stall => !stall.WasUnused && Counts(stall, node, state)).ToList();
         var (recent, name) = (stalls.FindAll(stall => now - stall.Wait.To < Minute), node.Member.Name);
         if (recent.Count == 0)
         {

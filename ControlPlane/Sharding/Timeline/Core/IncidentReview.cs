@@ -73,7 +73,7 @@ internal static class IncidentReview
 
         if (action is null)
         {
-            return (null, incident.ResolvedAt is null ? "Nothing yet. It is still open." : "It ended without a change that ShardConsole could see.");
+            return (null, incident.ResolvedAt is null ? "Nothing yet." : "It ended without a change that ShardConsole could see.");
         }
 
         var delay = (incident.ResolvedAt ?? now) - action.At;

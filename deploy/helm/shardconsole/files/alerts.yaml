@@ -38,7 +38,7 @@ groups:
       - alert: ShardConsoleAlertShown
         expr: >-
           count without (server, detail, impact) (shardconsole_condition{
-          severity!="info", kind!~"memory-runs-out|promise-missed"})
+          severity!="info", kind!~"memory-runs-out|promise-missed|migration-stalled"})
         annotations:
           summary: "The cluster has an open incident: {{ $labels.kind }}."
           runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert

@@ -62,7 +62,7 @@ internal static class ClientCounters
         })
         {
             Lookups = lookups,
-            Evidence = StallCounters.Between(old, now),
+            Evidence = StallCounters.Between(old, now) with { WasUnused = old["role"] == "slave" && lookups == 0 },
         };
     }
 }

@@ -18,6 +18,7 @@ internal static class StallCounters
             new(BlockerKind.Fork, Growth("total_forks") > 0 ? after.Number("latest_fork_usec") / 1000.0 : 0),
             // The server gives an fsync two seconds, then counts it and blocks in its write.
             new(BlockerKind.Fsync, Growth("aof_delayed_fsync") > 0 ? double.PositiveInfinity : 0),
+            new(BlockerKind.Sync, HasLoaded(before, after) ? double.PositiveInfinity : 0),
             new(BlockerKind.Migration, after.ShowsMigrationSince(before) ? busy : 0),
         ];
         if (cpu is not { } used)
@@ -34,11 +35,13 @@ internal static class StallCounters
         // A busy core stretches a command, but not beyond a few times its CPU time.
         blockers.Add(slowest with { Ms = 4 * Worked(slowest.Ms) > slowest.Ms ? slowest.Ms : 0 });
         blockers.Add(new Blocker(BlockerKind.Expiry, Worked(Growth("expire_cycle_cpu_milliseconds"))));
-        blockers.Add(new Blocker(BlockerKind.Sync, IsLoading(before) || IsLoading(after) ? used : 0));
         return new StallEvidence(used, blockers);
     }
 
-    private static bool IsLoading(ServerInfo info) => info.Number("master_sync_in_progress") + info.Number("async_loading") > 0;
+    // A small sync fits between two polls.
+    private static bool HasLoaded(ServerInfo before, ServerInfo after) =>
+        before.Number("master_sync_in_progress") + after.Number("master_sync_in_progress") > 0
+        || before["rdb_last_load_keys_loaded"] != after["rdb_last_load_keys_loaded"];
 
     // Many short calls stall nobody.
     private static double ExcessMs(CommandCalls calls, ServerInfo before)

@@ -74,7 +74,8 @@ public sealed class WebhookCoreTests
     {
         var e = new WebhookEvent(WebhookKinds.Test, Now, "", "At 12:30:00 the key user:100:feed, or feed:*.", "", "", "", "/");
 
-        Assert.Contains("At 12:30:00 the key `user:100:feed`, or `feed:*`.", WebhookBody.Of("slack", e, 1, "shop", ""), StringComparison.Ordinal);
+        Assert.Contains(
+            "At 12:30:00 the key `user:100:feed`, or `feed:*`.", WebhookBody.Of("slack", e, 1, "shop", ""), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,14 @@ public sealed class ClientCountersTests
         """;
 
     [Fact]
+    public void Errors_are_unknown_once_the_server_has_stopped_counting_redirects()
+    {
+        var now = At(10, Busy.Replace("MOVED", "ERRORSTATS_DISABLED", StringComparison.Ordinal));
+
+        Assert.Null(ClientCounters.Between(At(0, "run_id:a"), now)!.Figures.ErrorsPerSecond);
+    }
+
+    [Fact]
     public void Redirects_and_monitoring_count_neither_as_commands_nor_as_errors() => Assert.Equal(
         new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300), ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
 

@@ -93,8 +93,8 @@ public sealed class MoveCheckTests
 
     [Fact]
     public void A_remedy_signs_in_as_the_server_demands() => Assert.Equal(
-        "valkey-cli --tls --askpass -h 127.0.0.1 -p 7001 PING",
-        Poll("", "", Usual with { RequiresAuth = true, UsesTls = true }).Servers[0].Run("PING"));
+        "valkey-cli --tls --cacert 'ca.pem' --askpass -h 127.0.0.1 -p 7001 PING",
+        Poll("", "", Usual with { RequiresAuth = true, UsesTls = true, TlsFlags = " --cacert 'ca.pem'" }).Servers[0].Run("PING"));
 
     [Fact]
     public void A_repair_line_has_an_IPv6_address_without_brackets() => Assert.Equal(

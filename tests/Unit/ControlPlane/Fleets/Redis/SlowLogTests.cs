@@ -9,6 +9,18 @@ public sealed class SlowLogTests
     private static readonly string[] Known = ["set", "msetex", "eval", "auth", "cluster|nodes", "xinfo|stream"];
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_long_command_names_its_key_only_if_the_CPU_time_confirms_it(bool isStall)
+    {
+        var log = new SlowLog();
+
+        log.Add([(new LoggedCommand(1, 3_000_000, "del", [65]) { IsStall = isStall }, 1)], [], 5000, 0.5, DateTimeOffset.UnixEpoch);
+
+        Assert.Equal(isStall, log.Keys.Any(key => SlowLog.IsCredible(key, new("cmdstat_del:usec_per_call=3"))));
+    }
+
+    [Theory]
     [InlineData("SET cart secret", "set", "cart")]
     [InlineData("MSETEX 1 cart secret EX 5", "msetex", "cart")]
     [InlineData("EVAL script 1 cart secret", "eval", "cart")]

@@ -16,13 +16,13 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(ServerKinds.Nodes)]
     [InlineData(ServerKinds.Valkey)]
-    internal async Task A_server_whose_keys_mostly_expire_is_a_cache_before_it_evicts(ServerKinds engine)
+    internal async Task A_server_whose_keys_mostly_expire_is_a_cache_before_it_evicts_and_so_is_its_replica(ServerKinds engine)
     {
         using var scene = new ConditionScene(engine) { First = new() { Policy = "volatile-lru", Keys = 1100 } };
 
         await scene.PollAsync();
 
-        Assert.True(scene.World.Fleet.State.Nodes[0].Evicts);
+        Assert.Equal(engine == ServerKinds.Nodes ? 1 : 2, scene.World.Fleet.State.Nodes.Count(node => node.Evicts));
     }
 
     [Theory]

@@ -21,8 +21,19 @@ public sealed class StallTests
 
     private Condition? Found => StallConditions.Of(State.Nodes[0], State, probes.Waits()[State.Nodes[0].Id], samples, now);
 
+    [Fact]
+    public void The_stall_of_an_unused_replica_does_not_count_once_it_is_promoted()
+    {
+        Poll(3000);
+        samples[0] = samples[0] with { Evidence = samples[0].Evidence! with { WasUnused = true } };
+        Poll(1);
+
+        Assert.Null(Found);
+    }
+
     [Theory]
     [InlineData(0.1, "aof_delayed_fsync:1", "fsync is late")]
+    [InlineData(0.1, "rdb_last_load_keys_loaded:9", "Cause: a full sync")]
     [InlineData(3.1, "total_forks:1 latest_fork_usec:2900000", "Cause: forks")]
     [InlineData(3.1, "cmdstat_del:calls=900,usec=3001000", "Cause: the command DEL.")]
     [InlineData(0.1, "cmdstat_del:calls=900,usec=3001000", "Cause unknown. Ruled out: costly commands, forks, delayed fsyncs")]

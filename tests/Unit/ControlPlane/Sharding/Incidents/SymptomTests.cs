@@ -1,0 +1,52 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Unit.ControlPlane.Sharding.Health;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Incidents;
+
+public sealed class SymptomTests
+{
+    private readonly FleetState state = HealthWorld.Serving();
+
+    [Theory]
+    [InlineData(100, 0.72, 9, true)]
+    [InlineData(100, 0.72, 0, false)]
+    [InlineData(100, 0.85, 9, false)]
+    [InlineData(25, 0.6, 9, false)]
+    public void Hits_have_fallen_for_as_long_as_misses_and_evictions_stay_up(int lookups, double hits, int evictions, bool hasFallen)
+    {
+        var (finder, samples, found) = (new ClientConditions(), new List<ClientSample>(), new List<Condition>());
+        for (var minute = 0; minute < 150; minute++)
+        {
+            var (rate, ratio, blobs) = minute < 9 ? (100, 0.9, 0) : (lookups, hits, 600);
+            var (now, figures) = (TestClock.Start.AddMinutes(minute), new ClientFigures(rate, null, null, null, 0, evictions));
+            samples.Add(new(now.AddMinutes(-1), now, figures with { HitRatio = ratio }) { Lookups = 60 * rate });
+            var memory = new MemoryExplanation(1000, null, 1000, null, [new(MemoryKind.Prefix, blobs) { Name = "blob:" }]);
+            var node = state.Nodes[0] with { Account = new("", new(0, 0, 0)) { Memory = memory } };
+            found.AddRange(finder.Observe(node, [.. samples.TakeLast(60)], now));
+        }
+
+        Assert.Equal(hasFallen ? 141 : 0, found.Count);
+        Assert.All(found.Take(9), condition => Assert.Contains("prefix blob:", condition.Cause, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(100, 45)]
+    [InlineData(10, 360)]
+    [InlineData(1, null)]
+    public void A_disk_that_fills_more_slowly_needs_more_evidence(int bytesPerSecond, int? seconds)
+    {
+        var limits = new LimitConditions();
+        bool IsNear(int? second)
+        {
+            var disk = new LimitUse(70_000 + (bytesPerSecond * second!.Value), 100_000);
+            var vitals = new ServerVitals(TestClock.Start.AddSeconds(second.Value), 0, 0) { DiskBytes = disk };
+            return limits.Observe(state with { Nodes = [state.Nodes[0] with { Vitals = vitals }] }, ClusterTerms.OwnNodes).Count > 0;
+        }
+
+        Assert.Equal(seconds, Enumerable.Range(0, 720).Select(poll => (int?)(5 * poll)).FirstOrDefault(IsNear));
+    }
+}
