@@ -14,7 +14,7 @@ internal sealed class Announcements(ConditionTimers timers, Observation seen)
     /// <summary>Returns the incident with its next revision if an announcement is due.</summary>
     public Incident Decide(Incident incident)
     {
-        var pending = incident.Active.Where(condition => condition is { Announced: false, Silenced: false }).ToHashSet();
+        var pending = incident.Active.Where(c => c is { Announced: false, Silenced: false, GoneAt: null }).ToHashSet();
         if (pending.Count == 0)
         {
             return incident;
@@ -48,6 +48,12 @@ internal sealed class Announcements(ConditionTimers timers, Observation seen)
         if (rule == ConditionTable.PlanWaiting || rule.Group == CauseGroup.Other || IsUrgent(condition, incident))
         {
             return true;
+        }
+
+        // An announced outage explains it.
+        if (condition.Outage)
+        {
+            return false;
         }
 
         // It is expected to reach other servers.

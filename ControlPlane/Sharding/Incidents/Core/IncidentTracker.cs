@@ -212,13 +212,14 @@ internal sealed class IncidentTracker
         bool Continues(IncidentCondition other) => IsRelated(other) && (!timer.IsOutage || other.Outage || Overlaps(other));
         bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
             && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
+        bool MayReturn(IncidentCondition other) => IsAlike(other) || condition.Group != CauseGroup.Availability;
         bool Coincides(IncidentCondition other) =>
             condition.Subject.Length == 0 || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && Overlaps(other));
 
         var related = group.FindAll(incident => incident.Conditions.Any(Continues));
         return related.Find(incident => incident.Active.Where(Continues).Any(HasSubject))
             ?? related.Find(incident => incident.Active.Where(Continues).Any(Coincides))
-            ?? related.Find(incident => incident.Conditions.Where(Continues).Any(HasSubject))
+            ?? related.Find(incident => incident.Conditions.Where(Continues).Where(MayReturn).Any(HasSubject))
             ?? related.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
             ?? (group.Count >= MaxPerGroup ? group.Find(incident => incident.Conditions.Any(IsAlike)) : null);
     }

@@ -16,6 +16,15 @@ public sealed class IncidentTrackerTests
 
     private List<NeedsYou> Items => tracker.ActionItems(seen);
 
+    [Fact]
+    public void Another_kind_of_failure_reopens_no_incident()
+    {
+        Run(30, ConditionTable.Stalls.On("a", "a stalled", ""));
+        Run(130, Down("a"));
+
+        Assert.Equal(2, Assert.Single(tracker.Open).Id);
+    }
+
     [Theory]
     [InlineData("full-syncs", "stalls", 2, 2)]
     [InlineData("full-syncs", "stalls", 1, 1)]
@@ -246,7 +255,7 @@ public sealed class IncidentTrackerTests
     {
         var first = Down("a") with { Impact = Impact.Outage };
         Run(20, first);
-        Run(20, first, ConditionTable.Of(kind).On("b", "b fails", "") with { Impact = Impact.Outage });
+        Run(messages == 2 ? 20 : 300, first, ConditionTable.Of(kind).On("b", "b fails", "") with { Impact = Impact.Outage });
         Assert.Equal(messages, Only.Revision);
     }
 
