@@ -45,6 +45,7 @@ internal static class HeatCauses
         [
             total is not null ? null : node.Health == NodeHealth.Alive ? "Its CPU is not measured." : "It does not respond.",
             node.NoAccount,
+            state.IsResharding ? "Slots are moving. On their source and target, the causes date from before that move." : null,
             account?.Split == LoadSplit.Guess ? $"The load of its slots is unknown. Open {HeatText.MonitorWindow}." : null,
             account?.Split == LoadSplit.Learning ? "Some clients pipeline. The shares are rough until a few more polls show which." : null,
             account?.Spins == true ? "Its main thread spins while it waits for I/O threads, so its CPU is overstated." : null,

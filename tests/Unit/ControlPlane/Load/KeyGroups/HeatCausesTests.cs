@@ -10,6 +10,11 @@ namespace ShardConsole.Unit.ControlPlane.Load.KeyGroups;
 public sealed class HeatCausesTests
 {
     [Fact]
+    public void Causes_are_marked_as_old_while_slots_move() => Assert.Contains(
+        HeatCauses.Of(Reports.State().Nodes[0], FleetState.Unknown with { IsResharding = true }, [], _ => null, null, [], null).Unknown,
+        note => note.StartsWith("Slots are moving", StringComparison.Ordinal));
+
+    [Fact]
     public void Sixteen_tenants_outrank_a_small_remainder_and_rose_when_the_overload_began()
     {
         var (start, jump) = (DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddMinutes(9));
