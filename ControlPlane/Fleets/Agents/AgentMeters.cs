@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents.Core;
 using ShardConsole.ControlPlane.Load.Clients;
+using ShardConsole.ControlPlane.Load.Clients.Core;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.Shared.Cluster;
@@ -43,12 +44,17 @@ internal sealed class AgentMeters(IFleet fleet, KeyGroupCache groups, ClientHist
         }
     }
 
-    public void AddProbe(NodeId node, DateTimeOffset at, TimeSpan took)
+    public void AddProbe(AnsweredProbe probe)
     {
-        clients.AddProbe(node, at, took);
+        clients.AddProbe(probe);
+        if (probe.IsDoubtful)
+        {
+            return;
+        }
+
         lock (gate)
         {
-            meters.GetValueOrDefault(node)?.AddProbe(took.TotalMilliseconds);
+            meters.GetValueOrDefault(probe.Node)?.AddProbe(probe.Ms);
         }
     }
 }

@@ -83,7 +83,7 @@ internal sealed partial class AgentProber(
         // The first request includes the node's setup of the connection.
         for (var isFirst = true; isFirst || IsRunning(node); isFirst = false)
         {
-            var sent = punctuality.Running;
+            var (from, sent) = (time.GetUtcNow(), punctuality.Running);
             await stream.WriteAsync(Request, stopping);
             await LimitedAsync(stream.ReadExactlyAsync(reply, stopping).AsTask());
             if (!reply.SequenceEqual(Reply))
@@ -91,9 +91,9 @@ internal sealed partial class AgentProber(
                 throw new IOException("The node refused the connection.");
             }
 
-            if (!isFirst && !punctuality.IsLate)
+            if (!isFirst)
             {
-                meters.AddProbe(node.Id, time.GetUtcNow(), punctuality.Running - sent);
+                meters.AddProbe(new(node.Id, from, time.GetUtcNow(), (punctuality.Running - sent).TotalMilliseconds, punctuality.IsLate));
             }
 
             await round.Task.WaitAsync(stopping);

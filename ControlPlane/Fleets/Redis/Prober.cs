@@ -96,13 +96,8 @@ internal sealed class Prober(RedisAccess access, ClientHistory clients, Punctual
     private ProbeConnection Connect(Server server)
     {
         var node = server.NodeId;
-        return new ProbeConnection(server.Latest!.Address, access, punctuality, time, took =>
-        {
-            if (!punctuality.IsLate)
-            {
-                clients.AddProbe(node, time.GetUtcNow(), took);
-            }
-        });
+        return new ProbeConnection(server.Latest!.Address, access, punctuality, time, (from, took) =>
+            clients.AddProbe(new(node, from, time.GetUtcNow(), took.TotalMilliseconds, punctuality.IsLate)));
     }
 
     private async Task WatchAsync(string id, CancellationToken stopping)

@@ -34,12 +34,11 @@ internal sealed class ClientHistory
         }
     }
 
-    /// <inheritdoc cref="ProbeLog.Add"/>
-    public void AddProbe(NodeId node, DateTimeOffset at, TimeSpan took)
+    public void AddProbe(AnsweredProbe probe)
     {
         lock (gate)
         {
-            probes.Add(node, at, took.TotalMilliseconds);
+            probes.Add(probe);
         }
     }
 

@@ -7,9 +7,10 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 /// <summary>
 /// A connection for probes alone, so that none waits behind a poll, and a stall is measured to its end. Safe for concurrent use.
 /// </summary>
-/// <param name="answered">Takes each round trip, without this process's own pauses.</param>
+/// <param name="answered">Takes the start of each round trip, and its length without this process's own pauses.</param>
 internal sealed class ProbeConnection(
-    ServerAddress address, RedisAccess access, Punctuality punctuality, TimeProvider time, Action<TimeSpan> answered) : IDisposable
+    ServerAddress address, RedisAccess access, Punctuality punctuality, TimeProvider time, Action<DateTimeOffset, TimeSpan> answered)
+    : IDisposable
 {
     /// <summary>A connection that is silent for longer is replaced, and one that was refused is tried again after this long.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -63,10 +64,10 @@ internal sealed class ProbeConnection(
         try
         {
             line ??= await LineConnection.OpenAsync(address, access, closing.Token);
-            var sent = punctuality.Running;
+            var (from, sent) = (time.GetUtcNow(), punctuality.Running);
             await line.AskAsync(["PING"], closing.Token).WaitAsync(Patience, time);
             var took = punctuality.Running - sent;
-            answered(took);
+            answered(from, took);
             return took;
         }
         catch (Exception e) when (e is ServerException or IOException or SocketException or TimeoutException or OperationCanceledException

@@ -3,28 +3,32 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Load.Clients.Core;
 
+/// <param name="Ms">Its round trip, without the control plane's own pauses.</param>
+/// <param name="IsDoubtful">The control plane was running late, and its short delays are not taken out.</param>
+internal readonly record struct AnsweredProbe(NodeId Node, DateTimeOffset From, DateTimeOffset To, double Ms, bool IsDoubtful = false);
+
 /// <summary>Picks the probes that waited far longer than their server usually takes. Not safe for concurrent use.</summary>
 internal sealed class ProbeLog
 {
     public static readonly TimeSpan WaitsKept = TimeSpan.FromSeconds(150);
 
     /// <summary>The probes of one round are sent within this time.</summary>
-    private const double RoundMs = 50;
+    private const double RoundMs = 200;
 
     private static readonly TimeSpan ProbesKept = TimeSpan.FromMinutes(1);
 
-    private readonly Queue<(NodeId Node, DateTimeOffset To, double Ms)> probes = [];
+    private readonly Queue<AnsweredProbe> probes = [];
     private readonly Queue<(NodeId Node, ProbeWait Wait)> waits = [];
 
-    /// <param name="at">When it was answered.</param>
-    public void Add(NodeId node, DateTimeOffset at, double ms)
+    public void Add(AnsweredProbe probe)
     {
-        if (ms >= ProbeWait.LeastMs && WaitOf(node, at, ms) is { } wait)
+        var at = probe.To;
+        if (probe.Ms >= ProbeWait.LeastMs && WaitOf(probe) is { } wait)
         {
-            waits.Enqueue((node, wait));
+            waits.Enqueue((probe.Node, wait));
         }
 
-        probes.Enqueue((node, at, ms));
+        probes.Enqueue(probe);
         while ((at - probes.Peek().To).Duration() > ProbesKept)
         {
             probes.Dequeue();
@@ -39,17 +43,18 @@ internal sealed class ProbeLog
     /// <summary>The oldest first.</summary>
     public ILookup<NodeId, ProbeWait> Waits() => waits.ToLookup(entry => entry.Node, entry => entry.Wait);
 
-    private ProbeWait? WaitOf(NodeId node, DateTimeOffset at, double ms)
+    private ProbeWait? WaitOf(AnsweredProbe probe)
     {
         // A server's fastest answer is its distance, and a long link jitters by as much.
-        var distance = probes.Where(probe => probe.Node == node).Min(probe => (double?)probe.Ms) ?? 0;
-        if (ms < ProbeWait.LeastMs + (2 * distance))
+        var distance = probes.Where(own => own.Node == probe.Node).Min(own => (double?)own.Ms) ?? 0;
+        if (probe.Ms < ((probe.IsDoubtful ? 2 : 1) * ProbeWait.LeastMs) + (2 * distance))
         {
             return null;
         }
 
-        var others = probes.Where(probe => probe.Node != node).Select(probe => (Ago: (at - probe.To).TotalMilliseconds, probe.Ms)).ToList();
-        var hasWitness = others.Exists(other => other.Ago + other.Ms <= ms + RoundMs && other.Ago > (2 * other.Ms) + RoundMs);
-        return new ProbeWait(at, ms - distance, hasWitness || others.Count == 0);
+        bool IsWitness(AnsweredProbe other) =>
+            (probe.From - other.From).TotalMilliseconds <= RoundMs && (probe.To - other.To).TotalMilliseconds > other.Ms + RoundMs;
+        var others = probes.Where(other => other.Node != probe.Node).ToList();
+        return new ProbeWait(probe.To, probe.Ms - distance, others.Count > 0 ? others.Exists(IsWitness) : !probe.IsDoubtful);
     }
 }

@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Api.Webhooks;
-using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Unit.ControlPlane.Cli.Operator;
 

@@ -66,9 +66,9 @@ internal sealed class ConditionScene : IDisposable
         var polled = cluster.Poll(First, World.Real.GetUtcNow());
         var state = World.Fleet.State = polled with { Migrations = [.. polled.Migrations, .. Findings.Migrations] };
         var (clients, sent) = (plane.Get<ClientHistory>(), World.Real.GetUtcNow().AddSeconds(-4));
-        clients.AddProbe(state.Nodes[1].Id, sent, TimeSpan.Zero);
-        clients.AddProbe(state.Nodes[0].Id, sent.AddSeconds(-0.5), TimeSpan.Zero);
-        clients.AddProbe(state.Nodes[0].Id, sent.AddMilliseconds(First.StallMs), TimeSpan.FromMilliseconds(First.StallMs));
+        clients.AddProbe(new(state.Nodes[1].Id, sent, sent, 0));
+        clients.AddProbe(new(state.Nodes[0].Id, sent, sent, 0));
+        clients.AddProbe(new(state.Nodes[0].Id, sent, sent.AddMilliseconds(First.StallMs), First.StallMs));
         plane.Get<HealthMonitor>().Check();
         var members = state.Nodes.Select(node => new MemberLoad(node.Member, node.IsServing, node.Use) { Evicts = node.Evicts });
         var board = Findings.Board ?? CalmBoard with { Members = [.. members] };

@@ -21,6 +21,16 @@ public sealed class StallTests
 
     private Condition? Found => StallConditions.Of(State.Nodes[0], State, probes.Waits()[State.Nodes[0].Id], samples, now);
 
+    [Theory]
+    [InlineData(400, false)]
+    [InlineData(900, true)]
+    public void A_starved_control_plane_reports_only_clear_stalls(int ms, bool isReported)
+    {
+        Repeat(30, () => Poll(ms, isLate: true));
+
+        Assert.Equal(isReported, Found is not null);
+    }
+
     [Fact]
     public void The_stall_of_an_unused_replica_does_not_count_once_it_is_promoted()
     {
@@ -85,10 +95,11 @@ public sealed class StallTests
 
     private static void Repeat(int times, Action step) => Enumerable.Range(0, times).ToList().ForEach(_ => step());
 
-    private void Poll(double ms, double peersMs = 1, double usualMs = 1, string fields = "")
+    private void Poll(double ms, double peersMs = 1, double usualMs = 1, string fields = "", bool isLate = false)
     {
         const string Calm = "used_cpu_user:1 used_cpu_sys:1 eventloop_duration_sum:0 cmdstat_del:calls=9,usec=18,usec_per_call=2.00";
-        void Probe(int node, int second, double took) => probes.Add(State.Nodes[node].Id, now.AddSeconds(second + (took / 1000)), took);
+        void Probe(int node, int second, double took) => probes.Add(new(
+            State.Nodes[node].Id, now.AddSeconds(second), now.AddSeconds(second + ((isLate ? 2 : 1) * took / 1000)), took, isLate));
         Probe(0, 0, usualMs);
         Probe(1, 1, peersMs);
         Probe(2, 1, peersMs);
