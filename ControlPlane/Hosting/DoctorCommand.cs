@@ -84,7 +84,7 @@ internal static class DoctorCommand
         await output.WriteLineAsync(faulty == 0 ? $"All {nodes.Count} nodes are ready."
             : mendable == 0 ? $"All {nodes.Count} nodes can be watched as they are. Only an upgrade brings their load per slot."
             : $"{mendable} of {nodes.Count} nodes need attention.");
-        return faulty == 0 && !hasPooler ? 0 : 1;
+        return (onlyWatches ? mendable : faulty) == 0 && !hasPooler ? 0 : 1;
     }
 
     private static IEnumerable<string> Lines(Finding finding) =>

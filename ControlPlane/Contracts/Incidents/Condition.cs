@@ -27,6 +27,9 @@ internal sealed record Condition(ConditionRule Rule, string Subject, string Titl
     /// <summary>When what it predicts will happen, in model time.</summary>
     public DateTimeOffset? DueAt { get; init; }
 
+    /// <summary>The share of errors or misses before they rose; null for other conditions.</summary>
+    public double? UsualShare { get; init; }
+
     public string Key { get => field ?? $"{Rule.Kind} {Subject} {Instance}".TrimEnd(); init; }
 
     public IncidentSeverity Severity => Impact == Impact.Outage ? IncidentSeverity.Critical : Rule.Severity;

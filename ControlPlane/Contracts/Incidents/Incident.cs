@@ -103,6 +103,9 @@ internal sealed record IncidentCondition(
 
     public bool Silenced { get; init; }
 
+    /// <summary>The share of errors or misses before they rose; null for other conditions.</summary>
+    public double? UsualShare { get; init; }
+
     /// <summary>Keys were not served.</summary>
     public bool Outage { get; init; }
 

@@ -20,7 +20,8 @@ internal static class IncidentText
     /// <summary>Names the other subjects, the newest first, since a message about a worsening is about them.</summary>
     public static string Others(Incident incident, IncidentCondition lead)
     {
-        var titles = incident.Current.Prepend(lead).DistinctBy(c => c.Subject.Length > 0 ? c.Subject : c.Key).Skip(1)
+        var titles = incident.Current.Where(c => c.GoneAt is null || lead.GoneAt is not null).Prepend(lead)
+            .DistinctBy(c => c.Subject.Length > 0 ? c.Subject : c.Key).Skip(1)
             .OrderByDescending(c => c.JoinedAt).Select(c => c.Title).ToList();
         if (titles.Count == 0)
         {

@@ -34,7 +34,8 @@ internal sealed partial class ConditionReader(
     /// <summary>The real time after a start in which trends and jobs may not have found their conditions again.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(2);
 
-    private static readonly ConditionRule[] NeedPast = [ConditionTable.Stalls, ConditionTable.LimitNear, ConditionTable.FullSyncs];
+    private static readonly ConditionRule[] NeedPast =
+        [ConditionTable.Stalls, ConditionTable.ErrorsRose, ConditionTable.LimitNear, ConditionTable.FullSyncs];
 
     private readonly long started = realTime.GetTimestamp();
     private readonly ChangeGate gate = new(realTime);
@@ -43,6 +44,9 @@ internal sealed partial class ConditionReader(
     private IReadOnlyList<StoredPlan> known = [];
     private int knownVersion = -1;
     private List<Condition> periodic = [];
+
+    /// <inheritdoc cref="ClientConditions.Resume"/>
+    public void Resume(IncidentCondition stored) => symptoms.Resume(stored, realTime.GetUtcNow());
 
     public async Task<List<Condition>> ReadAsync(CancellationToken cancellation)
     {

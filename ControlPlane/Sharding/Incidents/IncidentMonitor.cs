@@ -137,6 +137,7 @@ internal sealed partial class IncidentMonitor(
         var loaded = new IncidentTracker(recent, await store.LastIdAsync(cancellation), clock.GetUtcNow());
         marks = await store.MarksAsync(cancellation);
         saved = recent.ToDictionary(incident => incident.Id);
+        loaded.Open.SelectMany(incident => incident.Active).ToList().ForEach(conditions.Resume);
         stored = open = [.. loaded.Open];
         return loaded;
     }

@@ -36,7 +36,7 @@ internal static class StallText
     private static string Describe(Blocker cause, FleetNode node, double ms) => cause.Kind switch
     {
         BlockerKind.Command => $"the command {cause.Command!.Replace('|', ' ').ToUpperInvariant()}{KeyOf(cause, node, ms)}. "
-            + "Work on large values in parts, and delete them with UNLINK.",
+            + (cause.Command == "del" ? "Delete large values with UNLINK." : "Divide its work into shorter calls."),
         BlockerKind.Fork => "forks for saves or syncs. Save on a replica, and turn transparent huge pages off.",
         BlockerKind.Fsync => "the AOF's fsync is late (aof_delayed_fsync). Give the AOF a faster disk, or one of its own.",
         BlockerKind.Sync => "a full sync from its primary. If syncs repeat, raise repl-backlog-size.",

@@ -70,10 +70,26 @@ internal sealed class Announcements(ConditionTimers timers, Observation seen)
             return !incident.Active.Any(told => told.Announced && told.Subject == condition.Subject);
         }
 
-        // An outage that a failover has ended explains no later one, although its server is still down.
-        var isEcho = Explanations.IsEcho(ConditionTable.Of(condition.Kind)) && condition.Kind != ConditionTable.ClusterUnreachable.Kind;
-        return condition.Outage && !incident.Active.Any(told => told is { Announced: true, Outage: true }
-            && timers.Find(told.Key)?.OutageSince <= told.JoinedAt && (isEcho || told.Subject == condition.Subject));
+        return condition.Outage && !incident.Active.Any(told => told is { Announced: true, Outage: true } && Covers(told, condition));
+    }
+
+    private bool Covers(IncidentCondition told, IncidentCondition outage)
+    {
+        // An outage that a failover has ended covers no later one, although its server is still down.
+        if (!(timers.Find(told.Key)?.OutageSince <= told.JoinedAt))
+        {
+            return false;
+        }
+
+        if (outage.Kind == ConditionTable.ShardsUnavailable.Kind)
+        {
+            return true;
+        }
+
+        // Every server reports these, and the first report is news: the outage has spread.
+        var isOfCluster = outage.Subject.Length == 0
+            || outage.Kind == ConditionTable.ClusterFail.Kind || outage.Kind == ConditionTable.SlotsUnowned.Kind;
+        return isOfCluster ? told.Kind == outage.Kind : told.Subject == outage.Subject;
     }
 
     private TimeSpan PauseFor(IncidentCondition condition, Incident incident)

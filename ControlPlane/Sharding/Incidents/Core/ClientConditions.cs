@@ -17,9 +17,18 @@ internal sealed class ClientConditions
     private static readonly TimeSpan Remembered = TimeSpan.FromHours(6);
 
     // The past would otherwise catch up with a lasting trouble, and end it.
-    private readonly Dictionary<(NodeId, ConditionRule), (Level Usual, DateTimeOffset Since)> risen = [];
+    private readonly Dictionary<(string, ConditionRule), (Level Usual, DateTimeOffset Since)> risen = [];
 
     private readonly Queue<(NodeId Node, DateTimeOffset At, MemoryExplanation Memory)> memories = [];
+
+    /// <summary>Continues a stored condition after a restart, which has erased the past that it rose from.</summary>
+    public void Resume(IncidentCondition stored, DateTimeOffset now)
+    {
+        if (stored.UsualShare is { } share)
+        {
+            risen[(stored.Subject, ConditionTable.Of(stored.Kind))] = (new Level(share, 0), now);
+        }
+    }
 
     /// <param name="now">Real time.</param>
     public IEnumerable<Condition> Observe(FleetNode node, IReadOnlyList<ClientSample> samples, DateTimeOffset now)
@@ -28,7 +37,7 @@ internal sealed class ClientConditions
         RememberMemory(node, now);
         var (name, minutes) = (node.Member.Name, samples.ToLookup(sample => (int)(now - sample.To).TotalMinutes));
         (Level Usual, Level Now)? Find(ConditionRule rule, Func<ClientSample, (double? Bad, double All)> count) =>
-            RiseOf((node.Id, rule), LevelOf(minutes[0], count), minutes.Where(m => m.Key > 0).Select(m => LevelOf(m, count)), now);
+            RiseOf((name, rule), LevelOf(minutes[0], count), minutes.Where(m => m.Key > 0).Select(m => LevelOf(m, count)), now);
 
         // Errors that a server's state explains have rows of their own.
         if (Find(ConditionTable.ErrorsRose, Errors) is { } errors && node.Problems.All(problem => problem.Impact == Impact.None))
@@ -37,6 +46,7 @@ internal sealed class ClientConditions
             yield return ConditionTable.ErrorsRose.On(name, $"Clients fail on {name}", evidence) with
             {
                 Cause = $"{IncidentText.UnknownCause} Ruled out: its memory, disk and cluster state. {ConditionTable.ErrorsRose.Remedy}",
+                UsualShare = errors.Usual.Share,
             };
         }
 
@@ -48,6 +58,7 @@ internal sealed class ClientConditions
             yield return ConditionTable.HitsFell.On(name, $"The hit rate of {name} has fallen", evidence) with
             {
                 Cause = Displacer(node),
+                UsualShare = misses.Usual.Share,
             };
         }
     }
@@ -100,7 +111,7 @@ internal sealed class ClientConditions
             : $"{IncidentText.UnknownCause} Ruled out: a prefix, a big key or client buffers that took a fifth of the memory.";
     }
 
-    private (Level Usual, Level Now)? RiseOf((NodeId, ConditionRule) key, Level? current, IEnumerable<Level?> past, DateTimeOffset now)
+    private (Level Usual, Level Now)? RiseOf((string, ConditionRule) key, Level? current, IEnumerable<Level?> past, DateTimeOffset now)
     {
         if (current is not { Share: >= LeastRise })
         {

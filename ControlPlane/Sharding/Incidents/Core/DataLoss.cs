@@ -69,7 +69,7 @@ internal static class DataLoss
         // Clients can refill a cache before the next poll, so the count alone would miss this.
         if (has.StartedEmpty && had.Keys > 0)
         {
-            return Loss("It restarted empty and stayed the primary, so its replicas copy the empty data set. "
+            return Loss("It restarted empty and stayed the primary, so any replicas copy the empty data set. "
                 + "Turn persistence on, or delay restarts until a replica has taken over.");
         }
 

@@ -24,9 +24,6 @@ internal static class Explanations
     private static readonly ConditionRule[] Local =
         [ConditionTable.HotKey, ConditionTable.Throttled, ConditionTable.KeylessLoad, ConditionTable.ClientBuffers];
 
-    /// <summary>Whether another server's failure can cause it.</summary>
-    public static bool IsEcho(ConditionRule rule) => ClusterEchoes.Contains(rule) || ShardEchoes.Contains(rule);
-
     /// <summary>Whether one can explain the other.</summary>
     public static bool AreRelated(Condition one, IncidentCondition stored, Observation seen)
     {
@@ -48,6 +45,8 @@ internal static class Explanations
         return Spreads(one.Rule, other, isOneShard) || Spreads(other, one.Rule, isOneShard);
     }
 
+    private static bool IsEcho(ConditionRule rule) => ClusterEchoes.Contains(rule) || ShardEchoes.Contains(rule);
+
     private static bool Leads(ConditionRule cause, ConditionRule effect) => cause == ConditionTable.LimitNear
         ? effect == ConditionTable.ConnectionLimit || effect == ConditionTable.NodeFault : Interrupts(cause) && Interrupts(effect);
 
@@ -59,8 +58,9 @@ internal static class Explanations
             return Interrupts(cause) && (IsEcho(effect) || (cause == effect && cause.Harm == ClientHarm.Fault));
         }
 
-        return ClusterEchoes.Contains(effect) && (cause == ConditionTable.ServerDown || cause == ConditionTable.Busy
-            || ClusterEchoes.Contains(cause));
+        // Error replies cause nothing elsewhere.
+        var isErrors = cause == ConditionTable.ClientErrors || cause == ConditionTable.ReplicaErrors;
+        return ClusterEchoes.Contains(effect) && !isErrors && (cause == ConditionTable.ServerDown || ClusterEchoes.Contains(cause));
     }
 
     private static bool Interrupts(ConditionRule rule) =>

@@ -7,8 +7,8 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 /// <summary>Groups lasting conditions into incidents, and follows those to their end. Not thread-safe.</summary>
 internal sealed class IncidentTracker
 {
-    /// <summary>Open and recent incidents of one cause group. Further conditions join the newest of their kind.</summary>
-    public const int MaxPerGroup = 5;
+    /// <summary>Open and recent incidents with one kind of condition. Further conditions of that kind join the newest.</summary>
+    public const int MaxPerKind = 5;
 
     /// <summary>A condition that returns within this real time reopens its incident.</summary>
     public static readonly TimeSpan Recent = TimeSpan.FromHours(1);
@@ -109,6 +109,7 @@ internal sealed class IncidentTracker
         return new IncidentCondition(c.Key, c.Rule.Kind, c.Subject, c.Severity, c.Title, c.Evidence, c.Cause, timer.Since)
         {
             JoinedAt = now,
+            UsualShare = c.UsualShare,
             Outage = c.Impact == Impact.Outage,
         };
     }
@@ -221,7 +222,7 @@ internal sealed class IncidentTracker
             ?? related.Find(incident => incident.Active.Where(Continues).Any(Coincides))
             ?? related.Find(incident => incident.Conditions.Where(Continues).Where(MayReturn).Any(HasSubject))
             ?? related.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
-            ?? (group.Count >= MaxPerGroup ? group.Find(incident => incident.Conditions.Any(IsAlike)) : null);
+            ?? (group.FindAll(incident => incident.Conditions.Any(IsAlike)) is { Count: >= MaxPerKind } alike ? alike[0] : null);
     }
 
     private Incident Refresh(Incident incident, Dictionary<string, DateTimeOffset> ended, Observation seen)

@@ -53,6 +53,9 @@ internal static class ClientCounters
         // Only reads count as hits and misses, so a replica's other commands are its primary's writes.
         var lookups = Growth("keyspace_hits") + Growth("keyspace_misses");
         var ofClients = now["role"] == "slave" ? Math.Clamp(lookups, 0, calls) : calls;
+
+        // The reads of a replica that was promoted in between are those of a primary.
+        var wasUnused = old["role"] == "slave" && (lookups == 0 || now["role"] != "slave");
         return new ClientSample(before.At, after.At, new ClientFigures(
             ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
             Percentile(0.99), errors / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
@@ -62,7 +65,7 @@ internal static class ClientCounters
         })
         {
             Lookups = lookups,
-            Evidence = StallCounters.Between(old, now) with { WasUnused = old["role"] == "slave" && lookups == 0 },
+            Evidence = StallCounters.Between(old, now) with { WasUnused = wasUnused },
         };
     }
 }

@@ -13,7 +13,7 @@ internal sealed record LoggedCommand(long Id, long Amount, string Command, byte[
     /// <summary>The server has cut the key, so its slot and size are unknown. The length is configurable, so only its note tells.</summary>
     public bool IsCut => Key.AsSpan().EndsWith(" more bytes)"u8);
 
-    /// <summary>It stalled the server, whose CPU time confirms that.</summary>
+    /// <summary>It stalled the server, whose counters confirm that.</summary>
     public bool IsStall { get; init; }
 
     /// <param name="commands">Those that the server has run. No other text becomes a command's name.</param>

@@ -29,11 +29,8 @@ internal static class StallCounters
         // Times are elapsed, so a process that is held charges the wait to whatever was running.
         var held = Math.Max(0, busy - (SlotDeltas.WorkingShare * used));
         double Worked(double ms) => Math.Clamp(ms - held, 0, Math.Max(0, used));
-        var commands = after.CallsSince(before).Select(calls => new Blocker(BlockerKind.Command, ExcessMs(calls, before), calls.Name));
-        var slowest = commands.MaxBy(command => command.Ms) ?? new Blocker(BlockerKind.Command, 0);
-
-        // A busy core stretches a command, but not beyond a few times its CPU time.
-        blockers.Add(slowest with { Ms = 4 * Worked(slowest.Ms) > slowest.Ms ? slowest.Ms : 0 });
+        var commands = after.CallsSince(before).Select(c => new Blocker(BlockerKind.Command, BlockedMs(c, before, Worked), c.Name));
+        blockers.Add(commands.MaxBy(command => command.Ms) ?? new Blocker(BlockerKind.Command, 0));
         blockers.Add(new Blocker(BlockerKind.Expiry, Worked(Growth("expire_cycle_cpu_milliseconds"))));
         return new StallEvidence(used, blockers);
     }
@@ -43,15 +40,17 @@ internal static class StallCounters
         before.Number("master_sync_in_progress") + after.Number("master_sync_in_progress") > 0
         || before["rdb_last_load_keys_loaded"] != after["rdb_last_load_keys_loaded"];
 
-    // Many short calls stall nobody.
-    private static double ExcessMs(CommandCalls calls, ServerInfo before)
+    private static double BlockedMs(CommandCalls calls, ServerInfo before, Func<double, double> worked)
     {
-        if (calls.Micros >= LongCallMicros * calls.Calls)
+        // A pause of the process hardly ever falls into one of so few calls.
+        if (calls.Micros >= LongCallMicros * calls.Calls && !CommandLoad.IsPoll(calls.Name))
         {
             return calls.Micros / 1000.0;
         }
 
+        // Many short calls stall nobody. A busy core stretches a long one, but not beyond a few times its CPU time.
         var usual = before.Part($"cmdstat_{calls.Name}", "usec_per_call") ?? LongCallMicros;
-        return Math.Max(0, calls.Micros - (4 * Math.Max(1, usual) * calls.Calls)) / 1000;
+        var excess = Math.Max(0, calls.Micros - (4 * Math.Max(1, usual) * calls.Calls)) / 1000;
+        return 4 * worked(excess) > excess ? excess : 0;
     }
 }

@@ -19,6 +19,14 @@ public sealed class ClientCountersTests
         latency_percentiles_usec_get:p50=10.000,p99=40.000,p99.9=900.000
         """;
 
+    [Theory]
+    [InlineData("slave", "slave", 0, true)]
+    [InlineData("slave", "master", 900, true)]
+    [InlineData("slave", "slave", 900, false)]
+    [InlineData("master", "master", 0, false)]
+    public void A_replica_is_unused_unless_it_was_read_as_one(string before, string after, int reads, bool wasUnused) => Assert.Equal(
+        wasUnused, ClientCounters.Between(At(0, $"role:{before}"), At(5, $"role:{after}\nkeyspace_hits:{reads}"))!.Evidence!.WasUnused);
+
     [Fact]
     public void Errors_are_unknown_once_the_server_has_stopped_counting_redirects()
     {

@@ -11,7 +11,7 @@ public sealed class SlowLogTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void One_long_command_names_its_key_only_if_the_CPU_time_confirms_it(bool isStall)
+    public void One_long_command_names_its_key_only_if_the_counters_confirm_it(bool isStall)
     {
         var log = new SlowLog();
 

@@ -44,6 +44,7 @@ public sealed class StallTests
     [Theory]
     [InlineData(0.1, "aof_delayed_fsync:1", "fsync is late")]
     [InlineData(0.1, "rdb_last_load_keys_loaded:9", "Cause: a full sync")]
+    [InlineData(0.1, "cmdstat_debug:calls=1,usec=3000000", "Cause: the command DEBUG.")]
     [InlineData(3.1, "total_forks:1 latest_fork_usec:2900000", "Cause: forks")]
     [InlineData(3.1, "cmdstat_del:calls=900,usec=3001000", "Cause: the command DEL.")]
     [InlineData(0.1, "cmdstat_del:calls=900,usec=3001000", "Cause unknown. Ruled out: costly commands, forks, delayed fsyncs")]

@@ -32,6 +32,7 @@ public sealed class IncidentTrackerTests
     [InlineData("server-down", "link-down", 2, 2)]
     [InlineData("server-down", "link-down", 1, 1)]
     [InlineData("server-down", "cluster-fail", 2, 1)]
+    [InlineData("client-errors", "client-errors", 2, 2)]
     [InlineData("keyless-load", "saturated", 2, 2)]
     public void Two_servers_share_an_incident_only_if_one_explains_the_other(string first, string second, ushort shard, int incidents)
     {
@@ -151,7 +152,7 @@ public sealed class IncidentTrackerTests
             tracker.Incidents.ToList().ForEach(incident => revisions[incident.Id] = incident.Revision);
         }
 
-        Assert.InRange(revisions.Count, 1, 2 * IncidentTracker.MaxPerGroup);
+        Assert.InRange(revisions.Count, 1, 2 * IncidentTracker.MaxPerKind);
         Assert.InRange(revisions.Values.Sum(), 1, 30);
     }
 
@@ -250,7 +251,9 @@ public sealed class IncidentTrackerTests
 
     [Theory]
     [InlineData("server-down", 2)]
-    [InlineData("cluster-fail", 1)]
+    [InlineData("too-few-replicas", 2)]
+    [InlineData("cluster-fail", 2)]
+    [InlineData("shards-unavailable", 1)]
     public void A_second_outage_is_announced_at_once_unless_the_first_explains_it(string kind, int messages)
     {
         var first = Down("a") with { Impact = Impact.Outage };

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.Shared.Contracts;
@@ -15,11 +16,13 @@ using ShardConsole.Unit.ControlPlane.Sharding.Timeline;
 namespace ShardConsole.Unit.ControlPlane.Api.Webhooks;
 
 /// <summary>From the state of three nodes, through incidents, the database and deliveries, to a model of each receiver.</summary>
-public sealed class PagingTests : IDisposable
+public sealed class IncidentDeliveryTests : IDisposable
 {
     private const int StepSeconds = 2, LimitSeconds = 30;
 
-    private static readonly string[] Faults = ["server-down", "server-down", "memory-full", "disk-error", "connection-limit", "node-fault"];
+    private static readonly string[] Faults =
+        ["server-down", "server-down", "too-few-replicas", "memory-full", "disk-error", "connection-limit", "node-fault"];
+
     private static readonly string[] Forms = [.. WebhookForms.All.Select(form => form.Form)];
 
     private readonly PlanWorld world = new();
@@ -29,7 +32,7 @@ public sealed class PagingTests : IDisposable
     private readonly Dictionary<string, Outage> outages = [];
     private RecordingPlane plane;
 
-    public PagingTests()
+    public IncidentDeliveryTests()
     {
         (pager, plane) = (new PagerModel(world.Real), new RecordingPlane(world));
         sender = new WebhookSender(pager, vault, new(), "shop", world.Real, () => "http://console");
@@ -123,6 +126,24 @@ public sealed class PagingTests : IDisposable
 
         var open = plane.Get<IncidentMonitor>().Open!;
         Assert.Equal((losses, !isExpected), (open.Count(i => i.NeedsAcknowledgement), open[^1].Silenced));
+    }
+
+    [Fact]
+    public async Task Errors_that_have_risen_are_not_resolved_by_a_restart()
+    {
+        var state = HealthWorld.Serving();
+        for (var step = 0; step < 110; step++)
+        {
+            if (step == 60)
+            {
+                Restart();
+            }
+
+            plane.Get<ClientHistory>().Add(state.Nodes[0].Id, new(Now, Now.AddSeconds(5), new(100, null, null, null, step < 20 ? 0 : 40)));
+            await StepAsync(state, seconds: 5);
+        }
+
+        Assert.Equal("errors-rose", Assert.Single(plane.Get<IncidentMonitor>().Open!).Kind);
     }
 
     private static FleetState With(FleetState state, int node, string kind)
