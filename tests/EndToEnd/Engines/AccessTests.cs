@@ -185,10 +185,12 @@ public sealed class AccessTests
     [Theory]
     [InlineData(Engine.Valkey)]
     [InlineData(Engine.Redis8)]
+    [InlineData(Engine.Redis7)]
     public async Task The_manuals_user_for_watching_satisfies_the_doctor_and_can_read_no_secret(Engine engine)
     {
         var manual = await File.ReadAllLinesAsync(Path.Combine(Checkout.Root, "docs/operations/redis-and-valkey.md"));
         var line = manual.Single(text => text.StartsWith("user shardconsole ", StringComparison.Ordinal));
+        line = engine == Engine.Redis7 ? line.Replace(" +cluster|slot-stats", "", StringComparison.Ordinal) : line;
         await using var cluster = await EngineCluster.StartAsync(engine, [.. Secured, line]);
 
         string[] arguments = [ConsoleProcess.Program, "doctor", "--watch", "--redis", $"redis://shardconsole:PASSWORD@{cluster.A.Name}"];
