@@ -1,4 +1,3 @@
-
 namespace ShardConsole.ControlPlane.Contracts.Incidents;
 
 /// <summary>A period in which notifications for a server or the cluster are suppressed.</summary>

@@ -48,7 +48,7 @@ internal static class StallCounters
             return calls.Micros / 1000.0;
         }
 
-        // Many short calls stall nobody. A busy core stretches a long one, but not beyond a few times its CPU time.
+        // Many short calls are no stall. A busy core stretches a long one, but not beyond a few times its CPU time.
         var usual = before.Part($"cmdstat_{calls.Name}", "usec_per_call") ?? LongCallMicros;
         var excess = Math.Max(0, calls.Micros - (4 * Math.Max(1, usual) * calls.Calls)) / 1000;
         return 4 * worked(excess) > excess ? excess : 0;
