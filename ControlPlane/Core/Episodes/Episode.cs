@@ -38,6 +38,8 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
     internal bool WasFelt => TotalHarm >= SlowSeconds.PerPlan;
 
     internal bool HasLasted => Seconds >= LoadWindow.DefaultLasting.TotalSeconds;
+
+    public Episode Adding(double harm) => this with { Harm = Math.Max(0, Harm + harm), TotalHarm = Math.Max(0, TotalHarm + harm) };
 }
 
 /// <summary>The open and the recent episodes, and the remedies that were tried.</summary>

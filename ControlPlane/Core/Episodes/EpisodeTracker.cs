@@ -45,15 +45,19 @@ internal static class EpisodeTracker
 
     private static Episode? Next(Episode? episode, Reading reading, ClusterLoad load, DateTimeOffset now, double seconds)
     {
-        if (reading.Load > (reading.IsNode ? load.ComfortZone : 1))
+        var (interval, isOver) = (load.Newest.Span.TotalSeconds * load.Pace, reading.Load > (reading.IsNode ? load.ComfortZone : 1));
+
+        // Scores are refreshed between two polls, so part of a new reading's interval was already counted, at the earlier rate.
+        var recounted = Math.Max(0, Math.Min(interval, Saturation.WindowMs / 1000.0) - seconds);
+        if (isOver)
         {
             // A reading covers only its own interval. Before that, the lower of two readings is certain.
-            var covered = Math.Min(seconds, load.Newest.Span.TotalSeconds * load.Pace);
+            var covered = Math.Min(seconds, interval);
             (episode, seconds) = episode is { EndedAt: null } ? (episode, seconds) : (Begin(reading, load, now), covered);
             var age = Math.Max(episode.Seconds + seconds, reading.IsNode ? 0 : SecondsOverThreshold(reading, load));
-            var harm = episode.Harm + (covered * reading.Rate) + ((seconds - covered) * Math.Min(episode.Rate, reading.Rate));
-            episode = episode with { TotalHarm = episode.TotalHarm + harm - episode.Harm };
-            return episode with { Load = reading.Load, Rate = reading.Rate, Harm = harm, Seconds = age, CalmSeconds = null };
+            var added = (covered * reading.Rate) + ((seconds - covered) * Math.Min(episode.Rate, reading.Rate))
+                + (recounted * (reading.Rate - episode.Rate));
+            return episode.Adding(added) with { Load = reading.Load, Rate = reading.Rate, Seconds = age, CalmSeconds = null };
         }
 
         if (episode is not { EndedAt: null } || double.IsNaN(reading.Load))
@@ -62,6 +66,7 @@ internal static class EpisodeTracker
         }
 
         var calm = episode.CalmSeconds + seconds ?? 0;
+        episode = episode.Adding(-recounted * episode.Rate);
         episode = episode with { Load = reading.Load, Rate = 0, Seconds = Math.Max(0, episode.Seconds - seconds), CalmSeconds = calm };
 
         // The next rise may have another cause.

@@ -20,6 +20,22 @@ public sealed class EpisodeTests
         Assert.Equal(isOpen, Overloads.Of(Board(millicores), seconds, Hot).Of("n1") is not null);
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(10)]
+    public void A_poll_counts_for_its_whole_interval_however_often_the_scores_are_refreshed(int refreshes)
+    {
+        EpisodeLog Refresh(EpisodeLog log, double millicores) => EpisodeTracker.Next(
+            log, Overloads.LoadOf(Board(millicores)), ClusterCase.Now, TimeSpan.FromSeconds(5.0 / refreshes), []);
+
+        var first = Refresh(EpisodeLog.Empty, 1000);
+        var ended = Refresh(Enumerable.Repeat(1000.0, refreshes - 1).Aggregate(first, Refresh), 400);
+
+        Assert.InRange(first.Of("n1")!.Harm, 18, 20);
+        Assert.Equal(20, ended.Of("n1")!.TotalHarm, 1e-6);
+    }
+
+    [Theory]
     [InlineData(600, 400, false)] // The moved keys are still hot.
     [InlineData(600, 10, true)] // They have cooled.
     [InlineData(1000, 400, true)] // The load stayed on its server.
