@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
@@ -24,6 +25,9 @@ internal sealed partial class WebhookDriver(
     : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
+
+    // By webhook: the end of its receiver's Retry-After, which extra attempts respect too.
+    private readonly ConcurrentDictionary<long, DateTimeOffset?> pausedUntil = [];
     private readonly ChangeGate gate = new(time);
     private volatile bool awaitsRetry;
 
@@ -100,15 +104,16 @@ internal sealed partial class WebhookDriver(
     // Answers whether it was taken.
     private async Task<bool> SendAsync(WebhookRow webhook, WebhookDeliveryRow delivery, CancellationToken cancellation)
     {
-        if (term is { IsHeld: false })
+        var isExtra = delivery.NextAt > time.GetUtcNow();
+        if (term is { IsHeld: false } || (isExtra && pausedUntil.GetValueOrDefault(webhook.Id) > time.GetUtcNow()))
         {
             return false;
         }
 
-        var isExtra = delivery.NextAt > time.GetUtcNow();
         var attempt = await sender.SendAsync(webhook, delivery, cancellation);
         (delivery.Status, delivery.Error, delivery.TriedAt) = (attempt.Status, attempt.Error, time.GetUtcNow());
-        if (isExtra && !attempt.Taken)
+        pausedUntil[webhook.Id] = delivery.TriedAt + attempt.RetryAfter;
+        if (isExtra && !attempt.Taken && !Backoff.IsPermanent(attempt.Status))
         {
             // It does not count, or an incident would be given up within minutes.
             await store.SaveAsync(delivery, cancellation);

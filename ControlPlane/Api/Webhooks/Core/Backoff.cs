@@ -25,5 +25,5 @@ internal static class Backoff
     public static bool MayHurry(int status, TimeSpan? sinceAttempt) => status != 429 && sinceAttempt >= TimeSpan.FromSeconds(10);
 
     /// <summary>Redirects, which are not followed, and client errors other than a timeout, "too early" and a rate limit.</summary>
-    private static bool IsPermanent(int status) => status is >= 300 and < 500 and not (408 or 425 or 429);
+    public static bool IsPermanent(int status) => status is >= 300 and < 500 and not (408 or 425 or 429);
 }

@@ -35,7 +35,7 @@ internal static partial class WebhookBody
                     id = delivery, @event = isResolved ? WebhookKinds.Resolved : e.Kind, at = e.At, cluster, title = TitleOf(e), detail = e.Detail, by = e.By,
                     subject = e.Subject, plan = e.Plan.Length > 0 ? e.Plan : null, link, severity = Show.Word(e.Severity),
                     incident = e.Since is null ? null : PagerBodies.IncidentId(e, cluster), resolves = isResolved ? e.Kind : null,
-                    incidentId = e.Incident?.Id, condition = e.Incident?.Condition, servers = e.Incident?.Servers,
+                    incidentId = e.Incident?.Id, condition = e.Incident?.Lead ?? e.Incident?.Condition, servers = e.Incident?.Servers,
                 },
             },
             Json);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Http.Headers;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Api.Webhooks;
@@ -31,6 +33,7 @@ public sealed class IncidentDeliveryTests : IDisposable
     private readonly WebhookSender sender;
     private readonly Dictionary<string, Outage> outages = [];
     private RecordingPlane plane;
+    private WebhookDriver? driver;
 
     public IncidentDeliveryTests()
     {
@@ -44,6 +47,7 @@ public sealed class IncidentDeliveryTests : IDisposable
 
     public void Dispose()
     {
+        driver?.Dispose();
         plane.Dispose();
         sender.Dispose();
         pager.Dispose();
@@ -110,6 +114,32 @@ public sealed class IncidentDeliveryTests : IDisposable
 
         Assert.Equal([0, 0, .. Enumerable.Repeat(1, 12)], counts);
         Assert.Single(pager.Firing("json"));
+    }
+
+    [Theory]
+    [InlineData(503, null, 5)]
+    [InlineData(503, 300, 1)]
+    [InlineData(410, null, 1)]
+    public async Task Extra_attempts_respect_the_receivers_response(int status, int? retryAfter, int expected)
+    {
+        await SubscribeAsync(["json"], ["incident"]);
+        var (state, attempts) = (With(HealthWorld.Serving(), 2, "connection-limit"), 0);
+        HttpResponseMessage Refuse()
+        {
+            attempts++;
+            var wait = retryAfter is { } seconds ? new RetryConditionHeaderValue(TimeSpan.FromSeconds(seconds)) : null;
+            return new((HttpStatusCode)status) { Headers = { RetryAfter = wait } };
+        }
+
+        pager.IsDown = true;
+        await StepAsync(HealthWorld.Serving());
+        for (var step = 0; step < 12; step++)
+        {
+            pager.Refusal = step < 7 ? pager.Refusal : Refuse;
+            await StepAsync(state, seconds: step < 7 ? 200 : 10);
+        }
+
+        Assert.Equal(expected, attempts);
     }
 
     [Theory]
@@ -180,8 +210,9 @@ public sealed class IncidentDeliveryTests : IDisposable
 
     private void Restart()
     {
+        driver?.Dispose();
         plane.Dispose();
-        plane = new RecordingPlane(world);
+        (driver, plane) = (null, new RecordingPlane(world));
     }
 
     private async Task SubscribeAsync(string[] forms, string[] events)
@@ -206,7 +237,7 @@ public sealed class IncidentDeliveryTests : IDisposable
 
         plane.Get<HealthMonitor>().Check();
         await plane.Get<IncidentMonitor>().ObserveAsync(default);
-        using var driver = new WebhookDriver(
+        driver ??= new WebhookDriver(
             plane.Get<WebhookStore>(), sender, world.Fleet, plane.Get<HealthMonitor>(), world.Forecasts, new(), world.Real, new Random(1),
             NullLogger<WebhookDriver>.Instance, incidents: plane.Get<IncidentMonitor>(), silences: plane.Get<ISilences>());
         await driver.TurnAsync(default);

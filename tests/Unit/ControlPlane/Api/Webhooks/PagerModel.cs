@@ -11,6 +11,9 @@ internal sealed class PagerModel(TimeProvider time) : HttpMessageHandler
 
     public bool IsDown { get; set; }
 
+    /// <summary>Its response while it is down.</summary>
+    public Func<HttpResponseMessage> Refusal { get; set; } = () => new(HttpStatusCode.ServiceUnavailable);
+
     /// <summary>What has reached a person.</summary>
     public List<Notification> Notifications { get; } = [];
 
@@ -20,7 +23,7 @@ internal sealed class PagerModel(TimeProvider time) : HttpMessageHandler
     {
         if (IsDown)
         {
-            return new HttpResponseMessage(HttpStatusCode.ServiceUnavailable);
+            return Refusal();
         }
 
         var (form, text) = (request.RequestUri!.Host.Split('.')[0], await request.Content!.ReadAsStringAsync(cancellationToken));
