@@ -129,8 +129,8 @@ internal sealed record Demand(CapacityLimit Resource, double Room, double Total)
         {
             // A segment that fits nowhere takes one whole primary.
             var taken = room > 0 ? Math.Min(size, room) : size;
-            var load = loads.Dequeue() + taken;
-            loads.Enqueue(load, load);
+            var load = loads.Peek() + taken;
+            loads.DequeueEnqueue(load, load);
             (placed, busiest) = (placed - size + taken, Math.Max(busiest, load));
         }
 

@@ -24,16 +24,20 @@ internal sealed record EvenSplit(double Ceiling, double Floor)
 
     /// <summary>The load that the busiest primary is likely not to exceed.</summary>
     /// <param name="large">What the large segments have above the floor, descending.</param>
-    public static double Busiest(IReadOnlyList<double> large, double total, int primaries)
+    public static double Busiest(double[] large, double total, int primaries)
     {
-        var (loads, busiest) = (new double[primaries], new double[large.Count == 0 ? 1 : Trials]);
+        var (loads, busiest) = (new double[primaries], new double[large.Length == 0 ? 1 : Trials]);
         for (var trial = 0; trial < busiest.Length; trial++)
         {
             Array.Clear(loads);
-            for (var i = 0; i < large.Count; i++)
+            var places = Places.AsSpan(trial * MaxSegments, large.Length);
+            var most = 0.0;
+            for (var i = 0; i < places.Length; i++)
             {
-                busiest[trial] = Math.Max(busiest[trial], loads[(int)(Places[(trial * MaxSegments) + i] * (double)primaries)] += large[i]);
+                most = double.MaxNative(most, loads[double.ConvertToIntegerNative<int>(places[i] * (double)primaries)] += large[i]);
             }
+
+            busiest[trial] = most;
         }
 
         Array.Sort(busiest);

@@ -54,13 +54,14 @@ internal sealed class CapacityReporter(
         var weeks = new WeeklyForecast(
             [.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))],
             past.Select(day => day.Quiet).FirstOrDefault(day => day.Day == calendar.DayOf(now)));
-        var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead, schedule)).ToList();
+        var hours = Hours(schedule).ToList();
+        var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead, hours)).ToList();
         CapacityEnd EndOf(CapacityLimit resource) => new(
             resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),
             FirstShort(resource, schedule.Steps.Concat(days.SelectMany(day => new[] { day.Expected, day.High }))));
 
         return new CapacityReport(
-            now, rules.Present, [.. Hours(schedule)], days.ConvertAll(day => day.Row),
+            now, rules.Present, hours, days.ConvertAll(day => day.Row),
             [EndOf(CapacityLimit.Cpu), EndOf(CapacityLimit.Memory)])
         {
             HasForecast = basis.Board.Reactive is null,
@@ -86,7 +87,7 @@ internal sealed class CapacityReporter(
         }
     }
 
-    private (CapacityDay Row, StepDemand Expected, StepDemand High) DayOf(WeeklyForecast weeks, int ahead, SizeSchedule schedule)
+    private (CapacityDay Row, StepDemand Expected, StepDemand High) DayOf(WeeklyForecast weeks, int ahead, List<CapacityHour> nextHours)
     {
         var day = calendar.DayOf(now).AddDays(ahead);
         var (start, end) = (calendar.TimeOf(day), calendar.TimeOf(day.AddDays(1)));
@@ -97,7 +98,7 @@ internal sealed class CapacityReporter(
             .Aggregate(whatIf?.On(day) ?? 1, (factor, e) => factor * (1 + (e.Second * (e.First.Factor - 1))));
 
         // The hours that the next 24 cover are taken from there, so that the two never contradict each other.
-        var hours = Hours(schedule).Where(hour => calendar.DayOf(hour.At) == day).ToList();
+        var hours = nextHours.FindAll(hour => calendar.DayOf(hour.At) == day);
         var cpu = weeks.PeakOf(day, Factor);
         var rest = weeks.PeakOf(day, hour => hours.Exists(known => known.At >= calendar.TimeOf(day, hour)) ? 0 : Factor(hour));
 

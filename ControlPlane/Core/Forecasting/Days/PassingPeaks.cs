@@ -14,9 +14,10 @@ internal sealed class PassingPeaks(SeasonalBaseline days)
     public void Flatten(ReadOnlySpan<float> values, ForecastPath path)
     {
         sums = sums.Length <= values.Length ? new double[values.Length + days.Day] : sums;
+        var total = 0.0;
         for (var i = 0; i < values.Length; i++)
         {
-            sums[i + 1] = sums[i] + Math.Abs(values[i]);
+            sums[i + 1] = total += Math.Abs(values[i]);
         }
 
         var (held, bursts) = (double.MaxValue, days.IsActive ? BurstLoad() : sums[values.Length] / values.Length);

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
@@ -22,6 +23,7 @@ internal sealed class SeasonalBaseline
     private readonly TypicalDays typical = new();
     private float[] relative = [];
     private float[] expected = [];
+    private bool[] weekendSteps = [];
     private long first;
     private Weekend weekend;
 
@@ -81,11 +83,12 @@ internal sealed class SeasonalBaseline
 
         if (relative.Length < Length)
         {
-            (relative, expected) = (new float[Length + day], new float[Length + day]);
+            (relative, expected, weekendSteps) = (new float[Length + day], new float[Length + day], new bool[Length + (2 * day)]);
         }
 
         Shift(values, known);
         weekend = firstStep is null ? Weekend.None : Weekend.Of(day, first, Relative, idle: 2 * Offset);
+        MarkWeekends();
 
         // The levels are measured against a first profile, of whole days so that all its times have the same level.
         // The second one is no longer blurred by them.
@@ -117,7 +120,8 @@ internal sealed class SeasonalBaseline
         return LoadOf(TypicalAt(i), i < Length ? Levels.At(i).Own : Levels.Settled);
     }
 
-    public bool IsWeekend(int i) => weekend.Contains((first + i) / Day);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool IsWeekend(int i) => (uint)i < (uint)weekendSteps.Length ? weekendSteps[i] : weekend.Contains((first + i) / Day);
 
     /// <summary>The highest relative value within <see cref="Slack"/> of an index.</summary>
     public float Nearby(int i) => Highest(Relative, i);
@@ -130,6 +134,17 @@ internal sealed class SeasonalBaseline
 
     /// <summary>The load that a relative value stands for at a level.</summary>
     public double LoadOf(double value, double level) => Math.Max(0, (value * level) - Offset);
+
+    // One forecast asks about 20,000 steps, and a 64-bit division for each would take a tenth of its time.
+    private void MarkWeekends()
+    {
+        for (var i = 0; i < weekendSteps.Length;)
+        {
+            var count = Math.Min(Day - (int)((first + i) % Day), weekendSteps.Length - i);
+            weekendSteps.AsSpan(i, count).Fill(weekend.Contains((first + i) / Day));
+            i += count;
+        }
+    }
 
     // Where single requests decide between load and none, only the whole mean keeps the ratios steady.
     private bool IsIntermittent(ReadOnlySpan<float> values)

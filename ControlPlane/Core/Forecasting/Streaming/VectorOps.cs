@@ -8,6 +8,21 @@ internal static class VectorOps
 {
     private const int Width = 8;
 
+    /// <summary>Stores the absolute values, and whether each has a clear sign bit.</summary>
+    public static void SplitSigns(ReadOnlySpan<float> values, Span<float> sizes, Span<bool> isPositive)
+    {
+        values.CopyTo(sizes);
+        isPositive[..values.Length].Fill(true);
+        var bits = MemoryMarshal.Cast<float, int>(values);
+        for (var i = 0; bits[i..].IndexOfAnyInRange(int.MinValue, -1) is >= 0 and var skipped;)
+        {
+            for (i += skipped; i < bits.Length && bits[i] < 0; i++)
+            {
+                (sizes[i], isPositive[i]) = (-values[i], false);
+            }
+        }
+    }
+
     public static double Sum(ReadOnlySpan<float> values)
     {
         var vectors = MemoryMarshal.Cast<float, Vector256<float>>(values);

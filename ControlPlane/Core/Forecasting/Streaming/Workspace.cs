@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
 using ShardConsole.ControlPlane.Core.Forecasting.Days;
@@ -86,13 +87,7 @@ internal sealed class Workspace
             Levels = [new float[size], new float[size], new float[size]];
         }
 
-        var (stored, values, known) = (state.Values, Values, Known);
-        for (var i = 0; i < n; i++)
-        {
-            values[i] = Math.Abs(stored[i]);
-            known[i] = !float.IsNegative(stored[i]);
-        }
-
+        VectorOps.SplitSigns(state.Values.AsSpan(0, n), Values, Known);
         Cycles.Remove(state, Values.AsSpan(0, n), Known.AsSpan(0, n), ahead);
         Days.Load(state.Cadence.Day, state.First, Values.AsSpan(0, n), Known.AsSpan(0, n));
         Unusual.Find(Kept, state.First);
@@ -127,6 +122,12 @@ internal sealed class Workspace
         var (values, d, w) = (Values, cadence.Day, cadence.Week);
         for (var i = FewValues; i < n; i++)
         {
+            while (i + Vector<float>.Count < n
+                && Vector.LessThanOrEqualAll(new Vector<float>(values, i), MaxGrowth * new Vector<float>(values, i - 1)))
+            {
+                i += Vector<float>.Count;
+            }
+
             var (raw, most) = (values[i], values[i - 1]);
             if (raw <= MaxGrowth * most)
             {
