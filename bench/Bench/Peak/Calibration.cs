@@ -32,11 +32,11 @@ internal static class Calibration
     }
 
     public static double FirstEstimate(PeakSettings settings) =>
-        settings.QuotaMillicores * (settings.Engine == "valkey" ? 60.0 : 22) / RelativeCost(settings);
+        settings.QuotaMillicores * (settings.IsOurs ? 22 : 60.0) / RelativeCost(settings);
 
     /// <summary>Loads every primary until its code is compiled. Under a quota, compiling would stall a young node for seconds.</summary>
     public static Task WarmUpAsync(PeakSettings settings, PooledLoad load) => load.RunAsync(
-        Schedule.Steady([1, 1, 1], WarmUpRate / RelativeCost(settings), 0, settings.Engine == "agents" ? 10 : 1),
+        Schedule.Steady([1, 1, 1], WarmUpRate / RelativeCost(settings), 0, settings.IsOurs ? 10 : 1),
         TimeProvider.System.GetTimestamp());
 
     // Roughly what a read costs compared with a GET. It sets only the warm-up rate and the first estimate.

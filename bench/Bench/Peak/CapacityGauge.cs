@@ -66,7 +66,7 @@ internal sealed class CapacityGauge : IDisposable
         var even = (settings.PeakRatio + ((PeakSeries.Primaries - 1) * settings.OthersRatio)) / PeakSeries.Primaries;
         for (var round = 0; round < Rounds; round++)
         {
-            var (busy, usual) = await CostsAsync(settings.Engine == "valkey" ? settings.PeakRatio : even);
+            var (busy, usual) = await CostsAsync(settings.IsOurs ? even : settings.PeakRatio);
             capacity = (float)(settings.QuotaMillicores / busy);
             ratios.Add(usual / busy);
         }

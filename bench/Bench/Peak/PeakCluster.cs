@@ -11,10 +11,17 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
 
+    private static Engine? Redis8 => Engine.Installed.FirstOrDefault(engine => engine is { IsValkey: false, MigratesAtomically: true });
+
     /// <summary>Reports the programs that an engine needs and the PATH lacks. Returns true if there are any.</summary>
     public static bool ReportMissing(string engine)
     {
         var missing = engine == "valkey" ? Peer.Missing("taskset", "valkey-server", "valkey-cli") : Peer.Missing("taskset");
+        if (engine == "redis" && Redis8 is null)
+        {
+            missing = [.. missing, "redis-server 8.4 or later"];
+        }
+
         if (missing.Count > 0)
         {
             Console.WriteLine($"missing: {string.Join(", ", missing)} (not on the PATH)");
@@ -25,9 +32,12 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
 
     /// <summary>Starts the three primaries of the peak benchmark and waits until they serve.</summary>
     /// <param name="watched">Whether a control plane will attach; our nodes push their reports to it.</param>
-    public static PeakCluster Start(PeakSettings settings, bool watched, Cleanup cleanup) => settings.Engine == "valkey"
-        ? StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, settings.Watched, settings.MaxMemory)
-        : StartAgents(settings.QuotaMillicores, watched, cleanup);
+    public static PeakCluster Start(PeakSettings settings, bool watched, Cleanup cleanup) => settings.Engine switch
+    {
+        "agents" => StartAgents(settings.QuotaMillicores, watched, cleanup),
+        "redis" => StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, Redis8, settings.MaxMemory),
+        _ => StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, settings.Watched, settings.MaxMemory),
+    };
 
     /// <summary>Starts a Valkey cluster with even slot counts and waits until it serves.</summary>
     public static PeakCluster StartValkey(int primaries, int millicores, Cleanup cleanup, Engine? other = null, string maxMemory = "4gb")
@@ -37,7 +47,7 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
         [
             "--bind", "127.0.0.1", "--port", $"{port}", "--cluster-port", $"{busPort}", "--dir", NewFolder(port), "--save", "",
             "--maxmemory", maxMemory, "--cluster-enabled", "yes",
-            .. other is null ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
+            .. other is null or { MigratesAtomically: true } ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
         ];
         var servers = ports.Zip(busPorts, Arguments)
             .Select(arguments => cleanup.Add(Peer.Start(other?.Program ?? "valkey-server", arguments, PeakSettings.ServerCore)))

@@ -169,7 +169,7 @@ internal sealed class PeakConsole(ConsoleClient client)
 
     private static string FolderOf(PeakCluster cluster) => Path.Combine(Peer.Folder, $"console-{cluster.Ports[0]}");
 
-    private static string[] AllowMoves(PeakSettings settings) => settings is { Engine: "valkey", Watched: null } ? ["--allow-moves"] : [];
+    private static string[] AllowMoves(PeakSettings settings) => settings is { IsOurs: false, Watched: null } ? ["--allow-moves"] : [];
 
     // A plan for an unforeseen overload has the predictive kind too, so its findings take precedence.
     private static string BasisOf(JsonElement plan)

@@ -41,8 +41,10 @@ internal sealed record PeakSettings
     /// <summary>If positive, a read is a script that loops this many times.</summary>
     public int ScriptLoops { get; init; }
 
-    /// <summary>"valkey" or "agents".</summary>
+    /// <summary>"valkey", "redis" or "agents".</summary>
     public string Engine { get; init; } = "valkey";
+
+    public bool IsOurs => Engine == "agents";
 
     /// <summary>Runs in Valkey's place, and is only watched; null for Valkey.</summary>
     public Engine? Watched { get; init; }
@@ -93,7 +95,7 @@ internal sealed record PeakSettings
         var extra = Given.Whole("--extra-lead-in", 0, "Seconds added before the jump on a slow machine, for --shape step", least: 0);
         var told = Given.Number("--told", usual.Told, "The announced or learned height ÷ the true one, for --shape step", 0.2, 100);
         var skew = new Option<bool>("--skew") { Description = "Tenants have the weights 1 ÷ √rank, for --shape step" };
-        var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "agents");
+        var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "redis", "agents");
         var data = Given.Data($"The folder of series, with {PeakSeries.FileName}");
         var series = Given.Text("--series", usual.Series, "Three series ids, one per primary; the first has the peak");
         var day = Given.Whole("--day", usual.Day, "The replayed day, counted from 0; the days before it are the history");

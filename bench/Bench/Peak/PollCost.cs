@@ -16,7 +16,7 @@ internal static class PollCost
         await PeakConsole.WatchAsync(clusters[1], cleanup);
 
         // Our nodes recompile a method after 30 calls, and they report once a second.
-        await Task.Delay(TimeSpan.FromSeconds(settings.Engine == "agents" ? 40 : 2));
+        await Task.Delay(TimeSpan.FromSeconds(settings.IsOurs ? 40 : 2));
         var (began, before) = (TimeProvider.System.GetTimestamp(), Array.ConvertAll(clusters, cluster => cluster.CpuSeconds().Average()));
         await Task.Delay(Window);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;

@@ -20,7 +20,7 @@ internal static class StepBench
         // With shorter lists, waking an unthrottled server is a large part of a request, and "25 %" takes up to 42 % of the quota.
         // Our nodes search a list twice as fast with warm caches as with cold ones, so their reads compute instead.
         var settings = given with { PeakRatio = 1.4, OthersRatio = 0.25, Connections = 16, ColdBytes = 200_000_000 };
-        settings = given.Engine == "valkey" ? settings with { ListLength = 40_000 } : settings with { ScriptLoops = 100_000 };
+        settings = given.IsOurs ? settings with { ScriptLoops = 100_000 } : settings with { ListLength = 40_000 };
         var report = new StepReport(settings);
         var lost = 0L;
         foreach (var policy in StepRun.Policies.Where(policy => settings.Only is null || settings.Only == policy))
