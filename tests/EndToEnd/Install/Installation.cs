@@ -46,7 +46,7 @@ public sealed class Installation : IAsyncLifetime
         Commit = await RunningProgram.RunAsync(clone, "git", "rev-parse", "HEAD");
         var isCompiled = await TryReuseAssembliesAsync(clone);
         string[] release = ["ControlPlane", "-c", "Release", $"-p:SkipCompilerExecution={isCompiled}", .. Checkout.QuickBuild];
-        await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "pack", .. release, "-o", packages]);
+        await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "pack", .. release, "-p:PublishReadyToRun=false", "-o", packages]);
         await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "publish", .. release, "--no-build", "-o", Published]);
         Directory.Delete(clone, recursive: true);
         await RunningProgram.RunAsync(root, Checkout.Dotnet, "tool", "install", "ShardConsole", "--tool-path", Tool, "--source", packages);
