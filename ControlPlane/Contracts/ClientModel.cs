@@ -47,9 +47,22 @@ internal sealed record ClientSample(DateTimeOffset From, DateTimeOffset To, Clie
     /// <summary>The key lookups behind the hit ratio.</summary>
     internal double Lookups { get; init; }
 
+    /// <summary>The most frequent error code and its count, without redirects; null without one.</summary>
+    internal ErrorCount? MainError { get; init; }
+
     internal StallEvidence? Evidence { get; init; }
 
     internal double Seconds => (To - From).TotalSeconds;
+}
+
+internal sealed record ErrorCount(string Code, long Count)
+{
+    /// <summary>A script can reply with any text as its code.</summary>
+    private const int MaxCodeLength = 32;
+
+    public static ErrorCount? MainOf(IEnumerable<string> codes, Func<string, long> count) => codes
+        .Where(code => code is not ("MOVED" or "ASK") && code.Length <= MaxCodeLength && code.All(char.IsAsciiLetterUpper))
+        .Select(code => new ErrorCount(code, count(code))).Where(error => error.Count > 0).MaxBy(error => error.Count);
 }
 
 /// <summary>The recent past of one server's clients.</summary>

@@ -95,6 +95,9 @@ internal sealed record CostlyKey(KeyName Name, string? Command, long? Bytes, dou
     public bool HasStalled { get; init; }
 
     public bool IsBig => Bytes >= BigBytes;
+
+    /// <summary>When <see cref="LongestMs"/> was reported, in real time.</summary>
+    internal DateTimeOffset? SlowAt { get; init; }
 }
 
 /// <summary>The round trip of ShardConsole's own PING, which waits wherever a client's request would.</summary>

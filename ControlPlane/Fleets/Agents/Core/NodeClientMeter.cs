@@ -25,9 +25,12 @@ internal sealed class NodeClientMeter
         var samples = reports.Select(SampleOf).ToList();
         var (figures, end, account) = (ClientFigures.Of(samples)!, samples[^1].To, reports[^1].Status.Account);
         var lookups = account?.Clients.Hits + account?.Clients.Misses - closed.Account?.Clients.Hits - closed.Account?.Clients.Misses;
+        ErrorCount? mainError = null;
         if (closed.Account is { } before && account?.Clients.Calls >= before.Clients.Calls && end > closed.At)
         {
             figures = WithCounters(figures, before, account, (end - closed.At).TotalSeconds);
+            var errors = account.Clients.Errors;
+            mainError = ErrorCount.MainOf(errors.Keys, code => errors[code] - before.Clients.Errors.GetValueOrDefault(code));
         }
 
         // A probe waits for the network and the process. A client's request then also waits for its segment and for Raft.
@@ -44,7 +47,7 @@ internal sealed class NodeClientMeter
             recent.Dequeue();
         }
 
-        recent.Enqueue(new ClientSample(samples[0].From, end, figures) { Lookups = lookups ?? 0, Evidence = EvidenceOf(reports) });
+        recent.Enqueue(new(samples[0].From, end, figures) { Lookups = lookups ?? 0, MainError = mainError, Evidence = EvidenceOf(reports) });
         return recent.Last();
     }
 
@@ -66,10 +69,15 @@ internal sealed class NodeClientMeter
 
     private static StallEvidence EvidenceOf(IReadOnlyList<LoadReport> reports)
     {
-        var slowest = reports.SelectMany(report => report.Status.Account?.Slow ?? []).MaxBy(work => work.LongestMicros);
-        return new StallEvidence(
-            reports.Sum(report => report.Status.Use.CpuMillicores * report.BucketMs) / 1000,
-            [new Blocker(BlockerKind.Command, (slowest?.LongestMicros ?? 0) / 1000.0, slowest?.Command)]);
+        var accounts = reports.Select(report => report.Status.Account).OfType<NodeAccount>().ToList();
+        var slowest = accounts.SelectMany(account => account.Slow).MaxBy(work => work.LongestMicros);
+        var command = new Blocker(BlockerKind.Command, (slowest?.LongestMicros ?? 0) / 1000.0, slowest?.Command);
+
+        // Work without a key is only summed, so a large sum neither proves a long call nor rules one out.
+        var keylessMs = accounts.SelectMany(account => account.KeylessMicros.Values).DefaultIfEmpty().Max() / 1000.0;
+        var isUnknown = accounts.Count == 0 || keylessMs > Math.Max(ProbeWait.LeastMs, command.Ms);
+        var cpuMs = reports.Sum(report => report.Status.Use.CpuMillicores * report.BucketMs) / 1000;
+        return new StallEvidence(cpuMs, isUnknown ? [] : [command]);
     }
 
     private static ClientSample SampleOf(LoadReport report)

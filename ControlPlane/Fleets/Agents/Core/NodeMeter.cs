@@ -122,7 +122,10 @@ internal sealed class NodeMeter(ulong boot, double meanSeconds)
         {
             var millicores = (keys.GetValueOrDefault(same.Key)?.Millicores ?? 0) + (weight * same.Sum(work => work.Micros) / milliseconds);
             var slowest = same.MaxBy(work => work.LongestMicros)!;
-            keys[same.Key] = new CostlyKey(same.Key, slowest.Command, same.Last().KeyBytes, millicores, slowest.LongestMicros / 1000.0);
+            keys[same.Key] = new CostlyKey(same.Key, slowest.Command, same.Last().KeyBytes, millicores, slowest.LongestMicros / 1000.0)
+            {
+                SlowAt = Reading.At,
+            };
         }
 
         return [.. keys.Values.Where(key => key.Millicores > 0.01).OrderByDescending(key => key.Millicores).Take(MostKeys)];

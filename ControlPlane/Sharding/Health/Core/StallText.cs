@@ -13,7 +13,7 @@ internal static class StallText
         var explained = stalls.Where(stall => stall.Cause is not null).GroupBy(stall => stall.Cause! with { Ms = 0 }).ToList();
         if (explained.Find(same => 2 * same.Sum(stall => stall.Wait.Ms) > total) is { } main)
         {
-            return $"Cause: {Describe(main.Key, node, main.Min(stall => stall.Wait.Ms))}";
+            return $"Cause: {Describe(main.Key, node, main)}";
         }
 
         var ruledOut = string.Join(", ", stalls.SelectMany(stall => stall.Blockers).Select(blocker => blocker.Kind)
@@ -33,9 +33,9 @@ internal static class StallText
         _ => "expiry",
     };
 
-    private static string Describe(Blocker cause, FleetNode node, double ms) => cause.Kind switch
+    private static string Describe(Blocker cause, FleetNode node, IEnumerable<ServerStall> stalls) => cause.Kind switch
     {
-        BlockerKind.Command => $"the command {cause.Command!.Replace('|', ' ').ToUpperInvariant()}{KeyOf(cause, node, ms)}. "
+        BlockerKind.Command => $"the command {cause.Command!.Replace('|', ' ').ToUpperInvariant()}{KeyOf(cause, node, stalls)}. "
             + (cause.Command == "del" ? "Delete large values with UNLINK." : "Divide its work into shorter calls."),
         BlockerKind.Fork => "forks for saves or syncs. Save on a replica, and turn transparent huge pages off.",
         BlockerKind.Fsync => "the AOF's fsync is late (aof_delayed_fsync). Give the AOF a faster disk, or one of its own.",
@@ -44,7 +44,16 @@ internal static class StallText
         _ => "the expiry of keys. Turn lazyfree-lazy-expire on, and add jitter to TTLs.",
     };
 
-    private static string KeyOf(Blocker cause, FleetNode node, double ms) =>
-        node.Account?.CostlyKeys.FirstOrDefault(key => key.Command == cause.Command && 2 * key.LongestMs > ms) is { } logged
-            ? $" on {logged.Name.Key}" : "";
+    // The log also has keys of earlier stalls. A poll that waited too is dated at its request.
+    private static string KeyOf(Blocker cause, FleetNode node, IEnumerable<ServerStall> stalls)
+    {
+        var (shortest, began) = (stalls.Min(stall => stall.Wait.Ms), stalls.Min(stall => stall.Wait.From).AddSeconds(-1));
+        var keys = node.Account?.CostlyKeys.Where(k => k.Command == cause.Command && 2 * k.LongestMs > shortest && k.SlowAt >= began);
+        return keys?.ToList() switch
+        {
+            [var only] => $" on {only.Name.Key}",
+            [var first, ..] => $" on {first.Name.Key} and other keys",
+            _ => "",
+        };
+    }
 }

@@ -39,13 +39,12 @@ internal sealed class ClientConditions
         (Level Usual, Level Now)? Find(ConditionRule rule, Func<ClientSample, (double? Bad, double All)> count) =>
             RiseOf((name, rule), LevelOf(minutes[0], count), minutes.Where(m => m.Key > 0).Select(m => LevelOf(m, count)), now);
 
-        // Errors that a server's state explains have rows of their own.
-        if (Find(ConditionTable.ErrorsRose, Errors) is { } errors && node.Problems.All(problem => problem.Impact == Impact.None))
+        if (Find(ConditionTable.ErrorsRose, Errors) is { } errors && !node.Problems.Any(RefusesCommands))
         {
             var evidence = $"About {Words.Percent(errors.Now.Share)} of its commands fail, up from {Words.Percent(errors.Usual.Share)}.";
             yield return ConditionTable.ErrorsRose.On(name, $"Clients fail on {name}", evidence) with
             {
-                Cause = $"{IncidentText.UnknownCause} Ruled out: its memory, disk and cluster state. {ConditionTable.ErrorsRose.Remedy}",
+                Cause = CauseOfErrors(minutes[0]),
                 UsualShare = errors.Usual.Share,
             };
         }
@@ -61,6 +60,19 @@ internal sealed class ClientConditions
                 UsualShare = misses.Usual.Share,
             };
         }
+    }
+
+    // These errors have conditions of their own.
+    private static bool RefusesCommands(NodeProblem problem) => problem.Impact == Impact.Outage
+        || problem.Kind == ConditionTable.ClientErrors.Kind || problem.Kind == ConditionTable.ReplicaErrors.Kind
+        || problem.Kind == ConditionTable.MemoryErrors.Kind;
+
+    private static string CauseOfErrors(IEnumerable<ClientSample> samples)
+    {
+        var counts = samples.Select(sample => sample.MainError).OfType<ErrorCount>().ToLookup(error => error.Code, error => error.Count);
+        return counts.MaxBy(code => code.Sum()) is { } main && 2 * main.Sum() > samples.Sum(sample => Errors(sample).Bad)
+            ? $"Cause: most of them get the error {main.Key}. The clients' logs have its text."
+            : $"{IncidentText.UnknownCause} Ruled out: its memory, disk and cluster state. {ConditionTable.ErrorsRose.Remedy}";
     }
 
     // A refused command counts as no call.

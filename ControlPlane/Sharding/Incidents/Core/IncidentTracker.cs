@@ -7,18 +7,10 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 /// <summary>Groups lasting conditions into incidents, and follows those to their end. Not thread-safe.</summary>
 internal sealed class IncidentTracker
 {
-    /// <summary>Open and recent incidents with one kind of condition. Further conditions of that kind join the newest.</summary>
-    public const int MaxPerKind = 5;
-
     /// <summary>A condition that returns within this real time reopens its incident.</summary>
     public static readonly TimeSpan Recent = TimeSpan.FromHours(1);
 
     private const int MaxEndedConditions = 200;
-
-    /// <summary>Related conditions that begin this close together are taken to have one cause.</summary>
-    private static readonly TimeSpan Together = TimeSpan.FromMinutes(10);
-
-    private static readonly TimeSpan AtOnce = TimeSpan.FromSeconds(30);
 
     /// <summary>An incident that has reopened twice stays open for this long after its conditions have ended.</summary>
     private static readonly TimeSpan Probation = TimeSpan.FromMinutes(30);
@@ -170,7 +162,7 @@ internal sealed class IncidentTracker
     private void Admit(ConditionTimer timer, Observation seen)
     {
         var joining = Snapshot(timer, seen.Now);
-        if (IncidentFor(timer, seen) is not { } incident)
+        if (new IncidentMatcher(timer, timers, seen).Find(Incidents) is not { } incident)
         {
             lastId++;
             incidents[lastId] = new Incident(lastId, timer.Condition.Group, seen.Now, [joining]) { Severity = joining.Severity };
@@ -193,36 +185,6 @@ internal sealed class IncidentTracker
         // Losses never end by themselves, so only the first and the latest are kept.
         var later = incident.Active.Skip(1).TakeLast(incident.NeedsAcknowledgement ? MaxEndedConditions : int.MaxValue);
         incidents[incident.Id] = incident with { Conditions = [.. past, .. incident.Active.Take(1), .. later, joining] };
-    }
-
-    private Incident? IncidentFor(ConditionTimer timer, Observation seen)
-    {
-        var condition = timer.Condition;
-        var group = Incidents.Where(incident => incident.Group == condition.Group && incident.AcknowledgedBy is null)
-            .Where(incident => incident.Group != CauseGroup.Other || incident.Conditions[0].Kind == condition.Rule.Kind)
-            .OrderBy(incident => incident.State).ThenByDescending(incident => incident.Id).ToList();
-
-        // The same trouble on several servers at once is one story, unless its causes differ.
-        bool IsAlike(IncidentCondition other) => other.Kind == condition.Rule.Kind;
-        bool IsRelated(IncidentCondition other) => Explanations.AreRelated(condition, other, seen)
-            || (IsAlike(other) && (seen.Age(other.Since) - seen.Age(timer.Since)).Duration() <= AtOnce
-                && (condition.Group != CauseGroup.Availability || other.Cause == condition.Cause));
-
-        // A condition stays active for a while after it has gone, but is not the cause of one that begins then.
-        bool Overlaps(IncidentCondition other) => other.EndedAt is null && !(timers.Find(other.Key)?.SeenAt < timer.Since);
-        bool Continues(IncidentCondition other) => IsRelated(other) && (!timer.IsOutage || other.Outage || Overlaps(other));
-        bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
-            && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
-        bool MayReturn(IncidentCondition other) => IsAlike(other) || condition.Group != CauseGroup.Availability;
-        bool Coincides(IncidentCondition other) =>
-            condition.Subject.Length == 0 || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && Overlaps(other));
-
-        var related = group.FindAll(incident => incident.Conditions.Any(Continues));
-        return related.Find(incident => incident.Active.Where(Continues).Any(HasSubject))
-            ?? related.Find(incident => incident.Active.Where(Continues).Any(Coincides))
-            ?? related.Find(incident => incident.Conditions.Where(Continues).Where(MayReturn).Any(HasSubject))
-            ?? related.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
-            ?? (group.FindAll(incident => incident.Conditions.Any(IsAlike)) is { Count: >= MaxPerKind } alike ? alike[0] : null);
     }
 
     private Incident Refresh(Incident incident, Dictionary<string, DateTimeOffset> ended, Observation seen)

@@ -103,6 +103,9 @@ internal sealed class ServerInfo
     /// <summary>Redis stops counting errors by their code after 128 codes, until CONFIG RESETSTAT.</summary>
     public bool LacksErrorCodes => Has("errorstat_ERRORSTATS_DISABLED");
 
+    public IEnumerable<string> ErrorCodes =>
+        fields.Keys.Where(name => name.StartsWith("errorstat_", StringComparison.Ordinal)).Select(name => name["errorstat_".Length..]);
+
     public bool HasMigrationFork => Number("slot_migration_fork_in_progress") > 0;
 
     public bool HasFork =>

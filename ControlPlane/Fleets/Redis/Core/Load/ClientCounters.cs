@@ -65,6 +65,7 @@ internal static class ClientCounters
         })
         {
             Lookups = lookups,
+            MainError = errors > 0 ? ErrorCount.MainOf(now.ErrorCodes, code => Growth(RecentErrors.FieldOf(code))) : null,
             Evidence = StallCounters.Between(old, now) with { WasUnused = wasUnused },
         };
     }

@@ -79,6 +79,7 @@ internal sealed class SlowLog
                 times.Max(found => found.Entry.Amount / (double?)1000) ?? known?.Key.LongestMs)
             {
                 HasStalled = times.Exists(found => found.Entry.IsStall),
+                SlowAt = times.Count > 0 ? now : known?.Key.SlowAt,
             };
             next[same.Key] = new Entry(key, (known?.Count ?? 0) + same.Count(), now);
         }

@@ -48,6 +48,14 @@ public sealed class ClientCountersTests
     }
 
     [Fact]
+    public void The_main_error_is_neither_a_redirect_nor_the_text_of_a_script()
+    {
+        var now = At(10, $"{Busy}\nerrorstat_WRONGTYPE:count=30\nerrorstat_ERR:count=105\nerrorstat_user=ann:count=40");
+
+        Assert.Equal(new ErrorCount("WRONGTYPE", 30), ClientCounters.Between(At(0, "run_id:a\nerrorstat_ERR:count=99"), now)!.MainError);
+    }
+
+    [Fact]
     public void A_restart_is_a_gap() => Assert.Null(ClientCounters.Between(At(0, "run_id:before"), At(10, Busy)));
 
     private static NodeSnapshot At(int seconds, string info) => new(

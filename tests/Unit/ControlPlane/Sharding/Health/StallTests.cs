@@ -59,6 +59,19 @@ public sealed class StallTests
     }
 
     [Theory]
+    [InlineData(0, "DEL on members.")]
+    [InlineData(600, "DEL.")]
+    public void A_stall_names_only_a_key_that_was_slow_at_its_time(int secondsAgo, string cause)
+    {
+        Poll(3000, fields: "used_cpu_user:4.1 eventloop_duration_sum:3100000 cmdstat_del:calls=10,usec=3001000");
+        var log = new SlowLog();
+        log.Add([(new(1, 3_000_000, "del", [.. "members"u8]) { IsStall = true }, 1)], [], 5000, 1, now.AddSeconds(-secondsAgo));
+        var node = State.Nodes[0] with { Account = new("", new(0, 0, 0)) { CostlyKeys = log.Keys } };
+
+        Assert.Contains(cause, StallConditions.Of(node, State, probes.Waits()[node.Id], samples, now)!.Cause, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(600, 30, true)]
     [InlineData(600, 8, false)]
     [InlineData(150, 30, false)]

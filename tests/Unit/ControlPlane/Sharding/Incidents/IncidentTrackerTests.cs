@@ -152,7 +152,7 @@ public sealed class IncidentTrackerTests
             tracker.Incidents.ToList().ForEach(incident => revisions[incident.Id] = incident.Revision);
         }
 
-        Assert.InRange(revisions.Count, 1, 2 * IncidentTracker.MaxPerKind);
+        Assert.InRange(revisions.Count, 1, 2 * IncidentMatcher.MaxPerKind);
         Assert.InRange(revisions.Values.Sum(), 1, 30);
     }
 

@@ -34,6 +34,22 @@ public sealed class SymptomTests
     }
 
     [Theory]
+    [InlineData("no-failover", 2000, "Cause: most of them get the error WRONGTYPE")]
+    [InlineData("shared-copies", 900, "Cause unknown")]
+    [InlineData("memory-errors", 2000, null)]
+    public void Only_a_problem_that_causes_errors_hides_their_rise(string kind, int wrongTypes, string? cause)
+    {
+        ClientSample Minute(int ago, int errors) =>
+            new(TestClock.Start.AddMinutes(-ago - 1), TestClock.Start.AddMinutes(-ago), new(100, null, null, null, errors));
+        var node = state.Nodes[0] with { Problems = [new(kind, "") { Kind = kind, Impact = ConditionTable.Of(kind).ImpactOn(true) }] };
+
+        var found = new ClientConditions()
+            .Observe(node, [Minute(1, 0), Minute(0, 40) with { MainError = new("WRONGTYPE", wrongTypes) }], TestClock.Start);
+
+        Assert.Equal(cause, found.SingleOrDefault()?.Cause.Split('.')[0]);
+    }
+
+    [Theory]
     [InlineData(100, 45)]
     [InlineData(10, 360)]
     [InlineData(1, null)]
