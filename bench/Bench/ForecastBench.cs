@@ -46,7 +46,7 @@ internal static class ForecastBench
         using var database = new BenchDatabase();
         var store = new ForecastStore(database, new HistoryOptions());
         Console.WriteLine("tick     learn s   forecast s   write s   skill 1 h   skill 23 h");
-        double worst = 0, skill = 0;
+        var (updates, skill) = (new List<double>(), 0.0);
         for (var tick = 1; tick <= ticks; tick++)
         {
             var column = cpu.Select(s => s[tick * 7]).ToArray();
@@ -65,7 +65,7 @@ internal static class ForecastBench
                 store.SaveAsync(results, none).GetAwaiter().GetResult();
                 return 0;
             });
-            worst = Math.Max(worst, learn + forecast + write);
+            updates.Add(learn + forecast + write);
             skill = results[0].Skill.HourAhead;
             Console.WriteLine(string.Create(c, $"{tick,4}{learn,12:0.00}{forecast,13:0.00}{write,10:0.00}{skill,12:0.000}{results[0].Skill.DayAhead,13:0.000}"));
         }
@@ -73,7 +73,7 @@ internal static class ForecastBench
         var year = DatabaseSize.OfAYear(database, cpu);
         Console.WriteLine(string.Create(c, $"database after a year of ticks: {year.Frames / 1e9:0.00} GB of measured load, {year.Forecasts / 1e9:0.00} GB of what had been forecast, {year.Newest / 1e6:0} MB of the newest forecast"));
         Console.WriteLine(string.Create(
-            c, $"RESULT forecast segments={segments} tick_s={worst:0.00} fit_s={fit:0.00} bytes_per_series={fleet.SizeBytes / segments} skill_1h={skill:0.000} holt_winters_s={alone:0.00} database_year_gb={(year.Frames + year.Forecasts + year.Newest) / 1e9:0.0}"));
+            c, $"RESULT forecast segments={segments} tick_s={updates.Max():0.00} median_tick_s={updates.Order().ElementAt(ticks / 2):0.00} fit_s={fit:0.00} bytes_per_series={fleet.SizeBytes / segments} skill_1h={skill:0.000} holt_winters_s={alone:0.00} database_year_gb={(year.Frames + year.Forecasts + year.Newest) / 1e9:0.0}"));
     }
 
     private static (double Seconds, T Result) Timed<T>(Func<T> action)

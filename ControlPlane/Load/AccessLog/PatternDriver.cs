@@ -21,6 +21,8 @@ internal sealed partial class PatternDriver(
     /// <summary>What imports have left and is in the keeper, but not yet in what was saved.</summary>
     private readonly HashSet<int> added = [];
 
+    private (double? Total, int[] Hosts) searched = (null, []);
+
     /// <summary>Ends when reports are taken.</summary>
     public Task Ready => ready.Task;
 
@@ -67,9 +69,16 @@ internal sealed partial class PatternDriver(
         var now = clock.GetUtcNow();
         keeper.DecayTo(now);
         await TakeLeftAsync(cancellation);
-        var snapshot = keeper.Snapshot();
-        var hosts = Hosts(fleet.State);
-        await Task.Run(() => keeper.Look(snapshot, now, hosts), cancellation);
+        var (total, hosts) = (keeper.Summary().Accesses, Hosts(fleet.State));
+
+        // A search copies megabytes, and a Valkey or Redis Cluster rarely has new samples.
+        if (isSaved || total != searched.Total || !hosts.SequenceEqual(searched.Hosts))
+        {
+            var snapshot = keeper.Snapshot();
+            await Task.Run(() => keeper.Look(snapshot, now, hosts), cancellation);
+            searched = (total, hosts);
+        }
+
         if (isSaved)
         {
             await SaveAsync(cancellation);

@@ -40,7 +40,12 @@ internal static class DataRegistration
             }
 
             db.Database.ExecuteSqlRaw("PRAGMA journal_mode=WAL");
-            db.Database.Migrate();
+
+            // Even without a pending migration, Migrate builds two models and compares them.
+            if (db.Database.GetPendingMigrations().Any())
+            {
+                db.Database.Migrate();
+            }
         }
         catch (SqliteException e)
         {

@@ -16,7 +16,8 @@ internal static class Replies
         reply.Fields().ToDictionary(f => f.Key, f => f.Value.ToString());
 
     /// <summary>The reply, or the server's error reply. A lost connection is still thrown.</summary>
-    public static async Task<(RedisResult? Reply, ServerException? Error)> OrErrorAsync(this Task<RedisResult> asked)
+    public static async Task<(T? Reply, ServerException? Error)> OrErrorAsync<T>(this Task<T> asked)
+        where T : class
     {
         try
         {

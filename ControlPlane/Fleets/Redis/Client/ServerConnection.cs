@@ -99,15 +99,41 @@ internal sealed class ServerConnection : IDisposable
             throw new ServerException(ServerFault.UnknownCommand, IntakeOptions.KeyNamesOff);
         }
 
+        var reply = await SendAsync(command, arguments, name => server.ExecuteAsync(name, arguments, CommandFlags.NoRedirect));
+        if (command is "MEMORY" or "OBJECT" && arguments is [_, RedisValue key, ..])
+        {
+            AddFootprint((byte[]?)key ?? [], [command, .. arguments]);
+        }
+
+        return reply;
+    }
+
+    /// <summary>The same for a large reply that names no key. The caller parses it, and disposes of it.</summary>
+    public Task<RespResult> AskRawAsync(string command, params RedisValue[] arguments) => SendAsync(command, [.. arguments], name =>
+        multiplexer.GetDatabase().ExecuteRespAsync(name, Array.ConvertAll(arguments, a => (RedisKeyOrValue)a), CommandFlags.NoRedirect));
+
+    /// <summary>The commands about keys since the last call, by slot. The server counts them as load of those slots.</summary>
+    public Dictionary<int, Footprint> TakeFootprints()
+    {
+        lock (gate)
+        {
+            var taken = footprints;
+            footprints = [];
+            return taken;
+        }
+    }
+
+    public void Dispose()
+    {
+        multiplexer.Close(allowCommandsToComplete: false);
+        multiplexer.Dispose();
+    }
+
+    private async Task<T> SendAsync<T>(string command, object[] arguments, Func<string, Task<T>> send)
+    {
         try
         {
-            var reply = await server.ExecuteAsync(Aliases.GetValueOrDefault(command, command), arguments, CommandFlags.NoRedirect);
-            if (command is "MEMORY" or "OBJECT" && arguments is [_, RedisValue key, ..])
-            {
-                AddFootprint((byte[]?)key ?? [], [command, .. arguments]);
-            }
-
-            return reply;
+            return await send(Aliases.GetValueOrDefault(command, command));
         }
         catch (RedisServerException e) when (e.Message.StartsWith("NOPERM", StringComparison.Ordinal))
         {
@@ -125,23 +151,6 @@ internal sealed class ServerConnection : IDisposable
             isBroken = true;
             throw Silent();
         }
-    }
-
-    /// <summary>The commands about keys since the last call, by slot. The server counts them as load of those slots.</summary>
-    public Dictionary<int, Footprint> TakeFootprints()
-    {
-        lock (gate)
-        {
-            var taken = footprints;
-            footprints = [];
-            return taken;
-        }
-    }
-
-    public void Dispose()
-    {
-        multiplexer.Close(allowCommandsToComplete: false);
-        multiplexer.Dispose();
     }
 
     private void AddFootprint(byte[] key, object[] words)

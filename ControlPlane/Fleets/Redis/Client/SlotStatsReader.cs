@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
-using RedisResult = StackExchange.Redis.RedisResult;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
@@ -39,7 +38,7 @@ internal static class SlotStatsReader
         foreach (var piece in Pieces(owned, () => roundTrip))
         {
             var (at, sent) = (time.GetUtcNow(), time.GetTimestamp());
-            var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
+            var (reply, error) = await server.AskRawAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
             roundTrip = time.GetElapsedTime(sent);
             if (reply is null)
             {
@@ -48,14 +47,12 @@ internal static class SlotStatsReader
                         server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys, time);
             }
 
-            if (reply.Items() is [var first, ..] entries)
+            using var leased = reply;
+            var isFirst = slots.Count == 0;
+            if (SlotStatsReply.AddTo(slots, reply, at) is { } found)
             {
-                var names = first[1].Items().Chunk(2).Select(field => field[0].ToString()).ToList();
-                var found = names.Contains("cpu-usec") ? SlotStats.Enabled : SlotStats.Disabled;
-
                 // If the setting changed between two pieces, some of the counters are missing.
-                stats = slots.Count == 0 || found == stats ? found : SlotStats.Disabled;
-                slots.AddRange(entries.Select(ParserFor(names)).Select(slot => slot with { ReadAt = at }));
+                stats = isFirst || found == stats ? found : SlotStats.Disabled;
             }
         }
 
@@ -99,15 +96,5 @@ internal static class SlotStatsReader
         }
 
         return slots.DrainToImmutable();
-    }
-
-    // Every entry of a reply lists the same fields in the same order.
-    private static Func<RedisResult, SlotCounters> ParserFor(List<string> names)
-    {
-        Func<RedisResult, long?> Field(string name) =>
-            names.IndexOf(name) is >= 0 and var at ? entry => (long)entry[1][(2 * at) + 1] : _ => null;
-        var (keys, cpu, memory) = (Field("key-count"), Field("cpu-usec"), Field("memory-bytes"));
-        var (bytesIn, bytesOut) = (Field("network-bytes-in"), Field("network-bytes-out"));
-        return e => new SlotCounters((int)e[0], keys(e) ?? 0, cpu(e) ?? 0, bytesIn(e) ?? 0, bytesOut(e) ?? 0, memory(e));
     }
 }

@@ -27,14 +27,14 @@ internal sealed class ServerInfo
             if (line.IndexOf(':', StringComparison.Ordinal) is > 0 and var colon)
             {
                 fields[line[..colon]] = line[(colon + 1)..];
-                modules.AddRange(line[..colon] == "module" ? [Pairs(this["module"]).GetValueOrDefault("name", "")] : []);
+                modules.AddRange(line[..colon] == "module" ? [PartOf(this["module"], "name") ?? ""] : []);
             }
         }
 
         foreach (var (field, value) in fields.Where(field => field.Key.StartsWith("cmdstat_", StringComparison.Ordinal)))
         {
-            var (name, pairs) = (field["cmdstat_".Length..], Pairs(value));
-            calls[name] = new CommandCalls(name, Whole(pairs.GetValueOrDefault("calls")), Whole(pairs.GetValueOrDefault("usec")));
+            var name = field["cmdstat_".Length..];
+            calls[name] = new CommandCalls(name, Whole(PartOf(value, "calls")), Whole(PartOf(value, "usec")));
         }
     }
 
@@ -116,8 +116,7 @@ internal sealed class ServerInfo
     public bool IsLinkedToPrimary => this["master_link_status"] == "up";
 
     /// <summary>Replicas that are online and acknowledged within the last two seconds.</summary>
-    public int ResponsiveReplicas => Numbered("slave").Select(f => Pairs(f.Value))
-        .Count(pairs => pairs.GetValueOrDefault("state") == "online" && pairs.GetValueOrDefault("lag") is "0" or "1" or "2");
+    public int ResponsiveReplicas => OnlineReplicas.Count(line => PartOf(line, "lag") is "0" or "1" or "2");
 
     /// <summary>Valkey 9 allows several databases in a cluster; commands about a slot's keys see only database 0.</summary>
     public bool HasOtherDatabases => HighestDatabase > 0;
@@ -129,11 +128,12 @@ internal sealed class ServerInfo
 
     /// <summary>The bytes by which a primary's slowest online replica is behind; null without one.</summary>
     public long? ReplicationLag =>
-        Numbered("slave").Select(f => Pairs(f.Value)).Where(pairs => pairs.GetValueOrDefault("state") == "online")
-        .Max(pairs => (long?)Math.Max(0, Number("master_repl_offset") - Whole(pairs.GetValueOrDefault("offset"))));
+        OnlineReplicas.Max(line => (long?)Math.Max(0, Number("master_repl_offset") - Whole(PartOf(line, "offset"))));
 
     /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>
     public IEnumerable<string> Commands => calls.Keys;
+
+    private IEnumerable<string> OnlineReplicas => Numbered("slave").Select(f => f.Value).Where(line => PartOf(line, "state") == "online");
 
     private double? ReportedCpuSeconds => CountsActiveTime ? Real("used_active_time_main_thread")
         : Real("used_cpu_user_main_thread") + Real("used_cpu_sys_main_thread") ?? Real("used_cpu_user") + Real("used_cpu_sys");
@@ -145,11 +145,11 @@ internal sealed class ServerInfo
     public long Number(string name) => Whole(this[name]);
 
     /// <summary>A number, or the count of a field such as errorstat_OOM.</summary>
-    public long Count(string name) => Whole(Pairs(this[name]).GetValueOrDefault("count", this[name]));
+    public long Count(string name) => Whole(PartOf(this[name], "count") ?? this[name]);
 
     /// <summary>One number of a field such as "calls=3,usec=17"; null if it is missing.</summary>
     public double? Part(string name, string part) =>
-        double.TryParse(Pairs(this[name]).GetValueOrDefault(part), CultureInfo.InvariantCulture, out var value) ? value : null;
+        double.TryParse(PartOf(this[name], part), CultureInfo.InvariantCulture, out var value) ? value : null;
 
     /// <summary>Null while it loads its data.</summary>
     public ServerVitals? VitalsAt(DateTimeOffset at) => Number("loading") > 0 ? null : new(at, Keys, Keyspace("expires"))
@@ -175,10 +175,22 @@ internal sealed class ServerInfo
 
     private static long Whole(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
 
-    private long Keyspace(string name) => Numbered("db").Sum(f => Whole(Pairs(f.Value).GetValueOrDefault(name)));
+    private long Keyspace(string name) => Numbered("db").Sum(f => Whole(PartOf(f.Value, name)));
 
-    private static Dictionary<string, string> Pairs(string value) =>
-        value.Split(',').Select(pair => pair.Split('=', 2)).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[^1]);
+    // A poll reads several parts of every command's line, so this allocates only its result.
+    private static string? PartOf(string pairs, string name)
+    {
+        foreach (var range in pairs.AsSpan().Split(','))
+        {
+            var pair = pairs.AsSpan(range);
+            if (pair.StartsWith(name, StringComparison.Ordinal) && pair[name.Length..] is ['=', .. var value])
+            {
+                return value.ToString();
+            }
+        }
+
+        return null;
+    }
 
     private double? Real(string name) =>
         double.TryParse(this[name], CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? value : null;

@@ -16,7 +16,7 @@ internal static class ShardNumbers
     public static (ImmutableArray<RedisShard> Shards, ushort Last) Assign(Topology topology, ClusterRecord record)
     {
         var known = record.Nodes.ToDictionary(n => n.Id);
-        var owners = topology.SlotOwners.OfType<string>().ToHashSet();
+        var owners = topology.Owners;
 
         // A failed-over primary is still listed as a primary, and claims its old slots until it learns of its successor.
         var primaries = topology.Servers.Where(s => s.Line.IsPrimary

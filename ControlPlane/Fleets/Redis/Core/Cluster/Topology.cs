@@ -10,14 +10,14 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<string?> SlotOwners)
 {
     /// <summary>The ids of the primaries that own slots.</summary>
-    public IReadOnlySet<string> Owners { get; } = SlotOwners.OfType<string>().ToHashSet();
+    public IReadOnlySet<string> Owners { get; } = Distinct(SlotOwners);
 
     /// <summary>The number of slots that no primary claims.</summary>
     public int Unclaimed { get; } = SlotOwners.Count(owner => owner is null);
 
     /// <summary>The ids of the owners with a replica that may take over.</summary>
     public IReadOnlySet<string> Replicated { get; } =
-        Servers.Where(s => s.Line.MayTakeOver).Select(s => s.Line.PrimaryId!).Intersect(SlotOwners.OfType<string>()).ToHashSet();
+        Servers.Where(s => s.Line.MayTakeOver).Select(s => s.Line.PrimaryId!).Intersect(Distinct(SlotOwners)).ToHashSet();
 
     /// <summary>Merges one poll. Null if no server of the cluster answered.</summary>
     /// <param name="knownIds">The members so far; empty for a new cluster. Servers that know none of them are ignored.</param>
@@ -52,7 +52,7 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
 
     /// <summary>The cluster without some servers, unless they own slots.</summary>
     public Topology Without(IReadOnlyCollection<string> ids) =>
-        new(Servers.RemoveAll(server => ids.Contains(server.Id) && !Owners.Contains(server.Id)), SlotOwners);
+        ids.Count == 0 ? this : new(Servers.RemoveAll(server => ids.Contains(server.Id) && !Owners.Contains(server.Id)), SlotOwners);
 
     /// <summary>The same with what is stated about each server. The settings take precedence over a pod's limits.</summary>
     public Topology With(IReadOnlyList<ServerRule> settings, IReadOnlyList<ServerRule> pods) => settings.Count + pods.Count == 0 ? this
@@ -73,6 +73,21 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
         && former.View.FirstOrDefault(line => line.Id == replica.Self.Id) is { IsPrimary: true } promoted
         && promoted.ConfigEpoch > replica.View.FirstOrDefault(line => line.Id == id)?.ConfigEpoch
             ? promoted : null;
+
+    // Slots come in ranges, and hashing an id for each of them would take most of a merge.
+    private static HashSet<string> Distinct(ImmutableArray<string?> owners)
+    {
+        var (distinct, previous) = (new HashSet<string>(), "");
+        foreach (var owner in owners)
+        {
+            if (owner is not null && owner != previous)
+            {
+                distinct.Add(previous = owner);
+            }
+        }
+
+        return distinct;
+    }
 
     // A node does not always know its own IP address; the others do.
     private static string NameOf(NodeEntry line, IEnumerable<NodeEntry> others, NodeSnapshot? now) =>
