@@ -61,8 +61,9 @@ internal static class HotSpotChecks
         new(HotSpotState.Keyless, NoMove, "it would be within its limit with no more keyless work than its peers have",
             (_, evidence, spot) => evidence.IsKeyless(spot)),
         new(HotSpotState.Doubtful, NoMove,
-            "it is not measured, follows a real overload within half an hour, and is overdue or below 90 %. Or its forecast errs by "
-            + "over 10 % or has under 50 % confidence, and the mean is within the limit. Beyond two hours, the mean may be 15 % above it",
+            "its forecast is not trusted, in one of two ways. (1) Within half an hour of a real overload, it is not measured, and is "
+            + "either overdue or predicted below 90 %. (2) The forecast errs by over 10 % or has under 50 % confidence, and its mean is "
+            + "within the limit, or at most 15 % above it when more than two hours ahead",
             (_, evidence, spot) => evidence.IsUnmeasured(spot) || evidence.IsDoubtful(spot)),
         new(HotSpotState.Missed, AskPerson, "an earlier plan missed its promise on the node",
             (facts, evidence, spot) => facts.Restraints.Any(restraint => restraint.Node == evidence.NodeOf(spot))),
