@@ -43,8 +43,16 @@ internal static class Payback
             return harm > 0 ? Math.Max(0, Math.Min(own, net)) / harm : 0;
         }
 
-        var saved = load.Members.Select(member => member.Member.Name).Index().Where(node => harms.ContainsKey(node.Item))
-            .Sum(node => harms[node.Item] * Math.Min(Avoided(node.Index, Samples(node.Item)), Avoided(node.Index, [load.Newest])));
+        // An earlier load that no plan helped must not count against the present one, which may pay by itself.
+        double Saved(int node, string name)
+        {
+            var (all, most) = (Samples(name), Avoided(node, [load.Newest]));
+            var present = all[(all.FindLastIndex(sample => replays[sample].Without[node] <= load.ComfortZone) + 1)..];
+            var harm = Math.Min(harms[name], log.Of(name)!.Rate * load.Pace * present.Sum(sample => sample.Span.TotalSeconds));
+            return Math.Max(harms[name] * Math.Min(most, Avoided(node, all)), harm * Math.Min(most, Avoided(node, present)));
+        }
+
+        var saved = load.Members.Select((node, i) => harms.ContainsKey(node.Member.Name) ? Saved(i, node.Member.Name) : 0).Sum();
         var others = load.Members.Where(node => node is { Alive: true, TakesLoad: true })
             .Select(node => Math.Min(1, Math.Sqrt(log.Of(node.Member.Name)?.Rate ?? 0))).Order().SkipLast(1).DefaultIfEmpty().Average();
         return saved >= SlowSeconds.PerPlan + (EarnedShare * SlowSeconds.Of(plan, input.Stalls, options))

@@ -6,24 +6,25 @@ namespace ShardConsole.ControlPlane.Platform.Runtime;
 
 /// <summary>
 /// Threads of their own for what computes for seconds: forecasts, plans, replays. On the thread pool such work takes every thread that there is on a small machine,
-/// and pages, their keep-alives and the node reports wait behind it. These threads yield to all others (5 nicer than the process, where the system is Linux). A parallel loop that is
+/// and pages, their keep-alives and the node reports wait behind it. The shared threads yield to all others (5 nicer than the process, where the system is Linux). A parallel loop that is
 /// started here runs on them alone. Tasks that are waiting are bounded by their callers: each has one computation at a time.
 /// </summary>
 internal sealed partial class ComputeThreads : TaskScheduler
 {
     private const int Nicer = 5;
 
-    private static readonly ComputeThreads Reserved = new(1);
+    /// <summary>It keeps the priority of the process, or a busy host would delay the plan for a saturated server.</summary>
+    private static readonly ComputeThreads Reserved = new(1, nicer: 0);
 
     private readonly BlockingCollection<Task> tasks = [];
 
     /// <param name="count">Number of threads; they yield to the one that starts them.</param>
-    internal ComputeThreads(int count)
+    internal ComputeThreads(int count, int nicer = Nicer)
     {
         MaximumConcurrencyLevel = count;
         for (var i = 0; i < count; i++)
         {
-            new Thread(Run) { IsBackground = true, Name = $"compute-{i}" }.Start();
+            new Thread(() => Run(nicer)) { IsBackground = true, Name = $"compute-{i}" }.Start();
         }
     }
 
@@ -54,13 +55,13 @@ internal sealed partial class ComputeThreads : TaskScheduler
     /// <inheritdoc/>
     protected override IEnumerable<Task> GetScheduledTasks() => [.. tasks];
 
-    private void Run()
+    private void Run(int nicer)
     {
         if (HostSystem.IsLinux)
         {
             // Of the calling thread, which begins with the niceness that the operator gave the process: a fixed one could put it before the others. Refused: it computes at the usual
             // priority, which is right too.
-            _ = SetPriority(0, 0, GetPriority(0, 0) + Nicer);
+            _ = SetPriority(0, 0, GetPriority(0, 0) + nicer);
         }
 
         foreach (var task in tasks.GetConsumingEnumerable())

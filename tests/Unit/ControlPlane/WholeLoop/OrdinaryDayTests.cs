@@ -59,6 +59,19 @@ public sealed class OrdinaryDayTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
+    [MemberData(nameof(Seeds))]
+    public async Task Viral_keys_are_relieved_at_once_right_after_doubled_traffic(int seed)
+    {
+        var day = new Day(seed);
+
+        var run = await PlayAsync(
+            day.With((t, minute) => day.Viral(t, 0, minute < 5.75 ? 0 : 1.02) * (minute is < 2.3 or > 5.3 ? 1 : 2), 7));
+
+        Assert.True(run.Proposed.Any(plan => Scenario.MinuteOf(plan.MadeAt) is >= 5.75 and < 6.1), run.ToString());
+    }
+
+    [Theory]
     [MemberData(nameof(Seeds))]
     public async Task Load_above_the_comfort_zone_is_relieved_once_it_has_lasted(int seed)
     {
