@@ -30,6 +30,9 @@ internal sealed record Condition(ConditionRule Rule, string Subject, string Titl
     /// <summary>The share of errors or misses before they rose; null for other conditions.</summary>
     public double? UsualShare { get; init; }
 
+    /// <summary>It reports an event that is already over, such as a single stall.</summary>
+    public bool IsPast { get; init; }
+
     public string Key { get => field ?? $"{Rule.Kind} {Subject} {Instance}".TrimEnd(); init; }
 
     public IncidentSeverity Severity => Impact == Impact.Outage ? IncidentSeverity.Critical : Rule.Severity;

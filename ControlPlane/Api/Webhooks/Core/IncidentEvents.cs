@@ -12,7 +12,7 @@ internal sealed record IncidentReference(long Id, int Revision, string Condition
     /// </summary>
     public string? Server { get; init; }
 
-    /// <summary>The kind of the incident's leading condition. In an event of version 0.4, <see cref="Condition"/> has it.</summary>
+    /// <summary>The kind of the condition in the title. In an event of version 0.4, <see cref="Condition"/> has it.</summary>
     public string? Lead { get; init; }
 
     /// <summary>A later revision is about something else. A pager keeps this one while what it announced holds.</summary>
@@ -40,7 +40,7 @@ internal static class IncidentEvents
         return new WebhookEvent(WebhookKinds.Incident, now, title, detail, "system", subject, "", Urls.Incident(incident.Id))
         {
             Severity = incident.AnnouncedSeverity == IncidentSeverity.Critical ? EventSeverity.Critical : EventSeverity.Warning,
-            Incident = new(incident.Id, incident.Revision, news.Kind, incident.Servers) { Server = news.Subject, Lead = incident.Kind },
+            Incident = new(incident.Id, incident.Revision, news.Kind, incident.Servers) { Server = news.Subject, Lead = lead.Kind },
         };
     }
 }

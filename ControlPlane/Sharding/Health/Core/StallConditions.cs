@@ -53,6 +53,7 @@ internal static class StallConditions
         {
             Cause = StallText.CauseOf([longest], node),
             Impact = Impact.None,
+            IsPast = true,
         };
     }
 

@@ -58,7 +58,11 @@ internal sealed class Announcements(ConditionTimers timers, Observation seen)
 
         // It is expected to reach other servers.
         static bool IsWandering(IncidentCondition told) => told.Subject.Length == 0 && told.Kind == ConditionTable.Saturated.Kind;
-        return !incident.Active.Any(told => told.Announced && told.Severity >= condition.Severity
+
+        // A failure covers only its effects, which the table lists after it.
+        bool Explains(IncidentCondition told) => incident.Group != CauseGroup.Availability
+            || ConditionTable.RankOf(told.Kind) <= ConditionTable.RankOf(condition.Kind);
+        return !incident.Active.Any(told => told.Announced && told.Severity >= condition.Severity && Explains(told)
             && (told.Subject == condition.Subject || condition.Subject.Length == 0 || IsWandering(told)));
     }
 

@@ -80,7 +80,7 @@ internal static class DataLoss
 
         Condition Loss(string how)
         {
-            var holder = has.IsDurable ? "It" : "Its shard";
+            var holder = has.IsDurable ? "Its replicas" : "Its shard";
             var evidence = FormattableString.Invariant($"{holder} had {had.Keys:N0} keys, and {has.Keys:N0} afterwards.");
             var rule = ConditionTable.DataLost;
             return rule.On(now.Server, $"Keys were lost on {now.Server}", $"{evidence} {how} {rule.Remedy}") with

@@ -15,10 +15,7 @@ internal static class Explanations
 
     /// <summary>Only a failure in their own shard can cause these.</summary>
     private static readonly ConditionRule[] ShardEchoes =
-    [
-        ConditionTable.TooFewReplicas, ConditionTable.LinkDown, ConditionTable.NodeFault, ConditionTable.ErrorsRose,
-        ConditionTable.FullSyncs,
-    ];
+        [ConditionTable.TooFewReplicas, ConditionTable.LinkDown, ConditionTable.NodeFault, ConditionTable.FullSyncs];
 
     /// <summary>Their cause stays on its server.</summary>
     private static readonly ConditionRule[] Local =
@@ -63,6 +60,5 @@ internal static class Explanations
         return ClusterEchoes.Contains(effect) && !isErrors && (cause == ConditionTable.ServerDown || ClusterEchoes.Contains(cause));
     }
 
-    private static bool Interrupts(ConditionRule rule) =>
-        rule.Harm == ClientHarm.Fault || rule == ConditionTable.Stalls || (IsEcho(rule) && rule != ConditionTable.ErrorsRose);
+    private static bool Interrupts(ConditionRule rule) => rule.Harm == ClientHarm.Fault || rule == ConditionTable.Stalls || IsEcho(rule);
 }

@@ -215,13 +215,13 @@ internal sealed class IncidentTracker
         }
 
         // A single stall may turn out to be the first of many, whose cause is clearer.
-        if (timer.Condition is { Impact: Impact.Degraded } now && now.Rule == ConditionTable.Stalls && now.Title != condition.Title)
+        if (timer.Condition is { IsPast: false } now && now.Rule == ConditionTable.Stalls && now.Title != condition.Title)
         {
             condition = condition with { Title = now.Title, Evidence = now.Evidence, Cause = now.Cause };
         }
 
         // What went away during a silence is not announced when the silence ends.
-        var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && timer.Gone > TimeSpan.Zero);
+        var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && (timer.Gone > TimeSpan.Zero || timer.Condition.IsPast));
         var cause = condition.Cause.Length > 0 ? condition.Cause : timer.Condition.Cause;
         return condition with
         {

@@ -24,7 +24,7 @@ internal sealed class LimitConditions
             }
 
             history.Add(new VitalsSample(vitals, node.Use.MemoryBytes));
-            found.Add(OfConnections(node.Member.Name, vitals.Connections, history));
+            found.Add(OfConnections(node.Member.Name, vitals, history));
             found.Add(OfDisk(node.Member.Name, vitals.DiskBytes, history));
             if (vitals.EvictsOnlyExpiring && !state.IsResharding && node.Replicas.Any(FleetNode.Leads))
             {
@@ -36,8 +36,9 @@ internal sealed class LimitConditions
         return [.. found.OfType<Condition>()];
     }
 
-    private static Condition? OfConnections(string name, LimitUse? use, VitalsHistory history)
+    private static Condition? OfConnections(string name, ServerVitals now, VitalsHistory history)
     {
+        var (use, setting) = (now.Connections, now.IsDurable ? "ClientProtocol:MaxClients" : "maxclients");
         var left = TimeLeft(use, history, vitals => vitals.Connections);
         if (use is null || !(left < TimeSpan.FromHours(1) || use.Used >= NearShare * use.Limit))
         {
@@ -46,7 +47,7 @@ internal sealed class LimitConditions
 
         var evidence = IncidentText.Join(
             $"It has {Show.Count(use.Used)} of at most {Show.Count(use.Limit)}.", Outlook(left),
-            "Find their source with CLIENT LIST, or raise maxclients.");
+            $"Find their source with CLIENT LIST, or raise {setting}.");
         return ConditionTable.LimitNear.On(name, $"{name} is running out of connections", evidence) with { Instance = "connections" };
     }
 

@@ -28,6 +28,7 @@ public sealed class IncidentTrackerTests
     [Theory]
     [InlineData("full-syncs", "stalls", 2, 2)]
     [InlineData("full-syncs", "stalls", 1, 1)]
+    [InlineData("stalls", "errors-rose", 1, 2)]
     [InlineData("server-down", "server-down", 2, 2)]
     [InlineData("server-down", "link-down", 2, 2)]
     [InlineData("server-down", "link-down", 1, 1)]
@@ -169,6 +170,33 @@ public sealed class IncidentTrackerTests
         seen = seen with { Silences = [] };
         Run(10, Down("a"), Down("b"));
         Assert.Equal(2, Only.Revision);
+    }
+
+    [Theory]
+    [InlineData("errors-rose", "stalls", 2)]
+    [InlineData("full-syncs", "stalls", 2)]
+    [InlineData("link-down", "server-down", 2)]
+    [InlineData("loading", "link-down", 1)]
+    public void A_further_trouble_of_a_server_is_announced_unless_it_is_an_effect(string first, string second, int messages)
+    {
+        Run(300, ConditionTable.Of(first).On("a", "", ""));
+        Run(300, ConditionTable.Of(first).On("a", "", ""), ConditionTable.Of(second).On("a", "", ""));
+
+        Assert.Equal(messages, tracker.Incidents.Sum(incident => incident.Revision));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_stall_within_a_silence_is_announced_afterwards_only_if_more_follow(bool isPast, int messages)
+    {
+        var stall = ConditionTable.Stalls.On("a", "a stalled", "") with { IsPast = true };
+        seen = seen with { Silences = [new Silence(1, "a", default, "ann", "upgrade")] };
+        Run(20, stall);
+        seen = seen with { Silences = [] };
+        Run(30, stall with { IsPast = isPast });
+
+        Assert.Equal(messages, Only.Revision);
     }
 
     [Fact]
