@@ -55,18 +55,6 @@ internal static class NodeScoring
         capacity > 0 && use is not null ? (options.ComfortZone * capacity) - use.Value : double.NaN;
 
     // Measured load of what a node hosts.
-    private static double Attributed(ScoreInput input, IEnumerable<(int Segment, LoadRole Role)> hosted)
-    {
-        double sum = 0;
-        foreach (var (segment, role) in hosted)
-        {
-            var values = role == LoadRole.Lead ? input.Measured.Cpu : input.Measured.FollowerCpu;
-            if (segment < values.Length && float.IsFinite(values[segment]))
-            {
-                sum += values[segment];
-            }
-        }
-
-        return sum;
-    }
+    private static double Attributed(ScoreInput input, IEnumerable<(int Segment, LoadRole Role)> hosted) =>
+        hosted.Sum(held => (double)(input.Measured.Of(held.Role, held.Segment) ?? 0));
 }

@@ -53,9 +53,8 @@ internal sealed record ScoreBoard(
 /// <summary>Score of one segment for the node that leads it.</summary>
 /// <param name="Now">Measured, mcore; NaN unknown.</param>
 /// <param name="Peak">Maximum over the steps, mcore.</param>
-/// <param name="FollowerPeak">The same for each node that follows.</param>
 /// <param name="Confidence">0..1: 1 − expected relative error at the peak, lowered where intervals did not hold or history is short.</param>
-internal sealed record SegmentScore(SegmentId Segment, double Now, double Peak, DateTimeOffset PeakAt, double FollowerPeak, double Confidence);
+internal sealed record SegmentScore(SegmentId Segment, double Now, double Peak, DateTimeOffset PeakAt, double Confidence);
 
 /// <summary>Score of what a shard leads.</summary>
 /// <param name="PerStep">mcore per step of the field.</param>

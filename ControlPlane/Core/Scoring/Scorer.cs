@@ -87,7 +87,6 @@ internal static class Scorer
             segment < input.Measured.Cpu.Length ? input.Measured.Cpu[segment] : double.NaN,
             lead.Score(peak),
             field.Starts[peak],
-            LoadSum.Of(field, LoadRole.Follow, [segment]).Scores().Max(),
             Confidence(lead, peak, outlook.Trust[segment]));
     }
 

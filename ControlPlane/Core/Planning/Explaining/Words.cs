@@ -29,11 +29,6 @@ internal static class Words
     /// <param name="resource">Null: CPU.</param>
     public static string Of(NodeResource? resource) => resource switch { null => "CPU", NodeResource.Memory => "memory", NodeResource.Disk => "disk I/O", _ => "network" };
 
-    /// <summary>"137 millicores", "2.1 GB", "8.0 MB/s": so much of a resource.</summary>
-    /// <param name="resource">Null: CPU.</param>
-    public static string Amount(NodeResource? resource, double value) =>
-        resource switch { null => Millicores(value), NodeResource.Memory => Bytes((long)value), _ => Bytes((long)value) + "/s" };
-
     /// <summary>A load of a shard ("137 millicores") or of a node ("83 % of its CPU").</summary>
     public static string Figure(Subject subject, double score) =>
         subject.IsNode ? $"{Percent(score / subject.Capacity)} of its {Of(subject.Resource)}" : Millicores(score);
