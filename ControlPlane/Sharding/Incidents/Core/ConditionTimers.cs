@@ -157,9 +157,12 @@ internal sealed class ConditionTimers
     {
         var waiting = timers.Values.Where(timer => !timer.HasLasted && timer.Gone == TimeSpan.Zero).ToList();
         var due = waiting.Where(timer => timer.Held >= timer.Condition.Hold).Select(timer => timer.Condition.Rule.Kind).ToHashSet();
+        var lasting = Lasting.Select(timer => timer.Condition.Rule).ToHashSet();
         foreach (var timer in waiting)
         {
-            timer.HasLasted = due.Contains(timer.Condition.Rule.Kind) && timer.Held >= timer.Condition.Hold / 2;
+            // Load that has lasted on one server and then wanders has served its hold time. A second would give a false all-clear.
+            var goesOn = timer.Condition is { Subject: "", Group: CauseGroup.Load, Instance: "" } && lasting.Contains(timer.Condition.Rule);
+            timer.HasLasted = goesOn || (due.Contains(timer.Condition.Rule.Kind) && timer.Held >= timer.Condition.Hold / 2);
         }
     }
 }

@@ -116,6 +116,18 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
+    public void A_saturation_that_has_lasted_and_then_wanders_is_one_message()
+    {
+        var moving = ConditionTable.Saturated.On("", "Saturation keeps moving", "");
+        Run(150, ConditionTable.Saturated.On("a", "a is hot", ""));
+        Run(10);
+        Run(100, moving, ConditionTable.Saturated.On("b", "b is hot", ""));
+        Run(150, moving, ConditionTable.Saturated.On("c", "c is hot", ""));
+
+        Assert.Equal((IncidentState.Open, 1, 0), (Only.State, Only.Revision, Only.Reopenings));
+    }
+
+    [Fact]
     public void Unrelated_troubles_are_separate_incidents()
     {
         Run(1800, Down("a"));
