@@ -18,7 +18,8 @@ internal static class ChecksPage
     private const string Conditions = """
         This table decides the [cluster status](../operations/monitoring.md#cluster-status), "Action required" and
         [incidents](../operations/monitoring.md#incidents). "Nodes" are our own. Times are real time. Whatever sets the status to
-        `down` is critical, and opens after at most 10 s in that state. A notice is listed, but sends no message. "Just" means within the last 20 s.
+        `down` is critical, and opens after at most 10 s in that state. A notice is listed, but sends no message.
+        "Just" means within the last 20 s.
         """;
 
     public static string Generate() => new Markdown("Checks and conditions")

@@ -47,7 +47,12 @@ internal sealed class NodeClientMeter
             recent.Dequeue();
         }
 
-        recent.Enqueue(new(samples[0].From, end, figures) { Lookups = lookups ?? 0, MainError = mainError, Evidence = EvidenceOf(reports) });
+        recent.Enqueue(new ClientSample(samples[0].From, end, figures)
+        {
+            Lookups = lookups ?? 0,
+            MainError = mainError,
+            Evidence = EvidenceOf(reports),
+        });
         return recent.Last();
     }
 
