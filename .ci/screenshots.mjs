@@ -1,5 +1,5 @@
 // Follows the demo's tour in a browser, and saves the manual's screenshots. Started by .ci/screenshots.
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import fs from "node:fs";
@@ -48,14 +48,31 @@ async function follow(page, link) {
   await page.click("button[type=submit]");
   await stage("PlanWaiting");
   await save("heatmap", "heatmap");
-  await save("capacity", "capacity");
-  await save("causes", `fleet?node=${encodeURIComponent((await get("nodes"))[0].name)}`);
+  await save("capacity", "capacity?factor=2");
 
   const plan = (await get("plans?state=proposed")).items[0].id;
   await save("plan", `plans/${plan}`);
   await page.getByRole("button", { name: "Approve", exact: true }).click();
   await page.locator(".mud-dialog .btn.filled").first().click();
   await stage("PeakPassed");
+
+  // The demo prevents its only trouble, so these two pages get a hot key and a stall.
+  const server = (await get("nodes"))[0].name;
+  const cli = ["-c", "-u", `redis://${server}`];
+  const run = (...command) => execFileSync("valkey-cli", [...cli, ...command], { encoding: "utf8" });
+  const isOwn = key => !execFileSync("valkey-cli", [...cli.slice(1), "EXISTS", key], { encoding: "utf8" }).includes("MOVED");
+  const key = Array.from({ length: 100 }, (_, i) => `leaderboard:${i}`).find(isOwn);
+  run("RPUSH", key, ...Array.from({ length: 20_000 }, (_, i) => `player:${i}`));
+  const reader = spawn("valkey-cli", [...cli, "-r", "-1", "-i", "0.005", "LPOS", key, "nobody"], { stdio: "ignore" });
+  try {
+    await page.waitForTimeout(30_000);
+    await save("causes", `fleet?node=${encodeURIComponent(server)}`);
+  } finally {
+    reader.kill();
+  }
+
+  run("EVAL", "local began = os.clock() repeat until os.clock() - began > 3", "0");
+  await page.waitForTimeout(20_000);
   await save("timeline", "timeline");
 }
 
