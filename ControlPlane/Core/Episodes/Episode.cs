@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Episodes;
@@ -39,6 +40,11 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
 
     internal bool HasLasted => Seconds >= LoadWindow.DefaultLasting.TotalSeconds;
 
+    /// <summary>For how long it has been as severe as now; 0 while it is mild.</summary>
+    internal double SevereSeconds => IsSevere(Load) ? Math.Min(Seconds, Harm / Rate) : 0;
+
+    public static bool IsSevere(double utilisation) => utilisation >= PlanLimits.Full - PlanLimits.Margin;
+
     public Episode Adding(double harm) => this with { Harm = Math.Max(0, Harm + harm), TotalHarm = Math.Max(0, TotalHarm + harm) };
 }
 
@@ -50,9 +56,11 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
 
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
 
-    /// <summary>What remedies that did not last add to the price of the next one, anywhere in the cluster.</summary>
-    internal double Surcharge =>
-        Remedies.Sum(remedy => remedy.Surcharge) * Math.Max(1, Remedies.Count(r => r is { State: RemedyState.Lapsed, Surcharge: > 0 }));
+    /// <summary>The remedies that did not last, anywhere in the cluster, and that raise the price of relieving this episode.</summary>
+    public IEnumerable<Remedy> Against(Episode episode) => Remedies.Where(remedy => remedy.Surcharge > 0 && !remedy.IsOutlivedBy(episode));
+
+    public double SurchargeOn(Episode episode) =>
+        Against(episode).Sum(remedy => remedy.Surcharge) * Math.Max(1, Against(episode).Count(r => r.State == RemedyState.Lapsed));
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>
         Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);

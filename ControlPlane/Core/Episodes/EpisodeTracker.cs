@@ -33,6 +33,7 @@ internal static class EpisodeTracker
             .Select(plan => RemedyOf(plan, log, load)).OfType<Remedy>().ToList();
         var isCalm = !log.Open.Any(episode => episode is { IsOver: true, WasFelt: true });
         var remedies = log.Remedies.Concat(begun).Where(remedy => now - remedy.StartedAt < Memory || running.Contains(remedy.Plan))
+            .Select(remedy => remedy.State == RemedyState.Lapsed ? remedy : remedy with { LoadSeconds = remedy.LoadSeconds + seconds })
             .Select(remedy => running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds, isCalm));
 
         var answered = begun.SelectMany(remedy => remedy.Nodes).ToHashSet();
@@ -92,8 +93,8 @@ internal static class EpisodeTracker
         var undo = Shift.Of(started.Plan, isUndone: true);
         var nodes = load.Members.Zip(load.Under(undo, load.Newest), load.Under(Shift.Of(started.Plan), load.Newest))
             .Where(node => Math.Abs(node.Second - node.Third) > 1e-6).Select(node => node.First.Member.Name).ToList();
-        var before = nodes.Select(node => log.Of(node)).Where(episode => episode?.BeganAt <= started.StartedAt).Max(e => e?.Load);
-        if (before is null || before <= load.ComfortZone)
+        var worst = nodes.Select(node => log.Of(node)).Where(episode => episode?.BeganAt <= started.StartedAt).MaxBy(e => e?.Load);
+        if (worst is null || worst.Load <= load.ComfortZone)
         {
             return null;
         }
@@ -104,8 +105,9 @@ internal static class EpisodeTracker
         // Weighted by load, so that the bystanders of a leader transfer do not hide its hot keys.
         double Weighted(Func<int, double> other) => segments.Sum(segment => then.Present(segment) * other(segment));
         var usualShare = Weighted(s => float.MaxNumber(0, then.Window?.Earlier[s] ?? 0)) / Math.Max(1e-9, Weighted(then.Present));
-        return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, before.Value, moved)
+        return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, worst.Load, moved)
         {
+            LoadSeconds = worst.Seconds,
             UsualMillicores = usualShare * segments.Sum(then.Present),
         };
     }

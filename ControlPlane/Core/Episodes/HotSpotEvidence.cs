@@ -39,9 +39,13 @@ internal sealed class HotSpotEvidence(PlanningInput input, EpisodeLog episodes)
     /// <summary>The harm so far, plus the forecast harm. While remedies do not last, the forecast probably repeats passing load.</summary>
     public double HarmOf(Subject spot)
     {
-        var seconds =
-            IsForeseen(spot) && episodes.Surcharge == 0 ? 60 * Scorer.Over(spot.Field, expected.Scores(spot), spot.Limit).Minutes : 0;
-        return EpisodeOf(spot) is { } episode ? episode.Harm + (episode.Rate * seconds) : 0;
+        if (EpisodeOf(spot) is not { } episode)
+        {
+            return 0;
+        }
+
+        var isTrusted = IsForeseen(spot) && !episodes.Against(episode).Any();
+        return episode.Harm + (isTrusted ? episode.Rate * 60 * Scorer.Over(spot.Field, expected.Scores(spot), spot.Limit).Minutes : 0);
     }
 
     /// <summary>Whether it is too young to pay for any plan. Where no harm can be measured, it has to be foreseen or to last.</summary>

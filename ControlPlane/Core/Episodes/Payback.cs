@@ -56,6 +56,6 @@ internal static class Payback
         var others = load.Members.Where(node => node is { Alive: true, TakesLoad: true })
             .Select(node => Math.Min(1, Math.Sqrt(log.Of(node.Member.Name)?.Rate ?? 0))).Order().SkipLast(1).DefaultIfEmpty().Average();
         return saved >= SlowSeconds.PerPlan + (EarnedShare * SlowSeconds.Of(plan, input.Stalls, options))
-            + (others * SlowSeconds.InFullCluster) + log.Surcharge;
+            + (others * SlowSeconds.InFullCluster) + log.SurchargeOn(log.Of(harms.MaxBy(node => node.Value).Key)!);
     }
 }

@@ -47,6 +47,9 @@ internal sealed record Remedy(
 
     public double WorkedSeconds { get; init; }
 
+    /// <summary>How long the load that it answered was present, before the plan and since.</summary>
+    public double LoadSeconds { get; init; }
+
     public RemedyState State { get; init; }
 
     /// <summary>The time without an overload in the cluster since it lapsed.</summary>
@@ -56,11 +59,15 @@ internal sealed record Remedy(
         ? MaxSurcharge * Weight * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
 
     // A cheap plan for a mild overload was a small mistake, and must not delay the relief of a saturated node.
-    private double Weight => Before >= PlanLimits.Full - PlanLimits.Margin ? 1 : Math.Min(1, Price / (4 * SlowSeconds.PerPlan));
+    private double Weight => Episode.IsSevere(Before) ? 1 : Math.Min(1, Price / (4 * SlowSeconds.PerPlan));
 
     // One that has saved most of its price was no mistake.
     private double Shortfall =>
         Math.Min(Math.Pow(Math.Max(0, 1 - (Saved / (SlowSeconds.PerPlan + Price))), 2), 1 - (WorkedSeconds / LastedSeconds));
+
+    /// <summary>A severe overload that has stayed clearly longer than the one that went away is not the same passing load.</summary>
+    public bool IsOutlivedBy(Episode episode) => State == RemedyState.Lapsed
+        && episode.SevereSeconds > Math.Max(LoadWindow.DefaultLasting.TotalSeconds, (1 + PlanLimits.Far) * LoadSeconds);
 
     public Remedy After(ClusterLoad load, double seconds, bool isCalm)
     {

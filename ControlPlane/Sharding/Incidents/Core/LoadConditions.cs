@@ -86,7 +86,7 @@ internal sealed class LoadConditions(
             return $"Plan {plan.Id[..4]} is running to relieve it.";
         }
 
-        return resource == FindingResource.Cpu && episodes.Remedies.LastOrDefault(remedy => remedy.Surcharge > 0) is { } failed
+        return resource == FindingResource.Cpu && episodes.Of(name) is { } open && episodes.Against(open).LastOrDefault() is { } failed
             ? $"The relief by plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "did not last" : "is not proven yet")}, "
                 + "so the next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
             : "";

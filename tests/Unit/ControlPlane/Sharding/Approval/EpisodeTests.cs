@@ -46,7 +46,7 @@ public sealed class EpisodeTests
 
         var log = Overloads.Of(new ClusterCase().Loaded(source, moved).Board(), 10, Hot with { Remedies = [remedy] });
 
-        Assert.Equal(isRaised, log.Surcharge > 0);
+        Assert.Equal(isRaised, log.SurchargeOn(Young) > 0);
     }
 
     [Theory]
@@ -60,7 +60,7 @@ public sealed class EpisodeTests
 
         var log = Overloads.Of(Board(millicores), seconds, Hot with { Remedies = [remedy] });
 
-        Assert.Equal(isRaised, log.Surcharge > 0);
+        Assert.Equal(isRaised, log.SurchargeOn(Young) > 0);
     }
 
     [Theory]
@@ -73,7 +73,24 @@ public sealed class EpisodeTests
 
         var cooled = Overloads.Of(new ClusterCase().Loaded(600, 10).Board(), 5, working);
 
-        Assert.Equal(isRaised, cooled.Surcharge > 0);
+        Assert.Equal(isRaised, cooled.SurchargeOn(Young) > 0);
+    }
+
+    [Theory]
+    [InlineData(40, 1, 110, 440, 1200)]
+    [InlineData(40, 1, 125, 500, 0)]
+    [InlineData(150, 1, 160, 640, 300)]
+    [InlineData(150, 1, 180, 720, 0)]
+    [InlineData(40, 1, 600, 100, 1200)] // It was mild until just now.
+    [InlineData(40, 0.8, 600, 900, 1200)] // It is mild again.
+    public void A_lapsed_remedy_does_not_count_against_severe_load_that_has_outlived_its_own(
+        double lived, double load, double age, double harm, double surcharge)
+    {
+        var brief = new Remedy("abcd", default, 2, ["n1"], Undo(), 1, 400) { State = RemedyState.Lapsed, LoadSeconds = 20 };
+
+        var log = EpisodeLog.Empty with { Remedies = [brief, brief with { LoadSeconds = lived }] };
+
+        Assert.Equal(surcharge, log.SurchargeOn(Young with { Load = load, Seconds = age, Harm = harm, Rate = 4 }));
     }
 
     [Fact]
@@ -112,6 +129,8 @@ public sealed class EpisodeTests
     [InlineData(0.78, 60, 300)]
     public void A_lapsed_plan_for_a_mild_overload_counts_by_its_price(double load, double price, double surcharge) =>
         Assert.Equal(surcharge, new Remedy("abcd", default, price, ["n1"], Undo(), load, 400) { State = RemedyState.Lapsed }.Surcharge);
+
+    private static Episode Young => new("n3", IsNode: true, null, ClusterCase.Now);
 
     private static Shift Undo() => Shift.None with { Owners = new Dictionary<int, ShardId> { [1] = ClusterCase.Shard(1) } };
 

@@ -14,12 +14,9 @@ public sealed class PassingLoadTests
     [InlineData(4, RiseOn.Server, 0.95, 150, 450)]
     internal async Task Load_that_wanders_is_not_chased_even_across_a_restart(int seed, RiseOn on, double height, int stay, int seconds)
     {
-        var drawn = new DrawnCluster(seed % 2);
-        double[] usual = [.. drawn.Owners.Select(server => 450.0 / drawn.SegmentsOf(server).Length)];
-        var cluster = new DrawnCluster(seed % 2) { Capacities = [1000, 1000, 1000], Usual = usual };
         var folder = Directory.CreateTempSubdirectory("shardconsole-control-");
         var rise = new Rise(on, height, seconds, seed) { StaySeconds = stay };
-        await using (var run = new ProductRun(new(seed, cluster, Foresight.NoHistory, [rise]), folder.FullName))
+        await using (var run = new ProductRun(new(seed, Cluster(seed), Foresight.NoHistory, [rise]), folder.FullName))
         {
             await run.PrepareAsync();
 
@@ -32,5 +29,38 @@ public sealed class PassingLoadTests
         }
 
         folder.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData(1, 1.6)]
+    [InlineData(2, 1.15)]
+    public async Task Load_that_stays_is_relieved_soon_although_earlier_plans_came_too_late(int seed, double height)
+    {
+        const int Start = 200;
+        var folder = Directory.CreateTempSubdirectory("shardconsole-control-");
+        Rise[] rises =
+        [
+            new(RiseOn.Server, 1.3, 25, Place: 0), new(RiseOn.Server, 1.3, 100, Place: 1) { Start = 60 },
+            new(RiseOn.Tenants, height, 600, seed) { Start = Start },
+        ];
+        await using (var run = new ProductRun(new(seed, Cluster(seed), Foresight.NoHistory, rises), folder.FullName))
+        {
+            await run.PrepareAsync();
+
+            await run.PlayAsync();
+
+            var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
+                .Select(plan => (plan.MadeAt - ControlCase.Zero).TotalSeconds).Order().ToList();
+            Assert.True(plans.Exists(second => second is > Start and <= Start + 150), $"Plans after {string.Join(", ", plans)} s");
+        }
+
+        folder.Delete(recursive: true);
+    }
+
+    private static DrawnCluster Cluster(int seed)
+    {
+        var drawn = new DrawnCluster(seed % 2);
+        double[] usual = [.. drawn.Owners.Select(server => 450.0 / drawn.SegmentsOf(server).Length)];
+        return new(seed % 2) { Capacities = [1000, 1000, 1000], Usual = usual };
     }
 }
