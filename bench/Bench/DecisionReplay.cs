@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
 
 namespace ShardConsole.Bench;
 

@@ -31,7 +31,7 @@ internal static class NodeScoring
         var (crosses, minutes) = Scorer.Over(field, scores, comfort);
         return new NodeScore(
             node, member.BaseMillicores, member.Use?.CpuMillicores ?? Attributed(input, hosted), scores, scores[peak],
-            capacity.CpuMillicores > 0 ? scores[peak] / capacity.CpuMillicores : double.NaN, field.Starts[peak], crosses, minutes, comfort - scores[peak],
+            capacity.CpuMillicores > 0 ? scores[peak] / capacity.CpuMillicores : double.NaN, field.Starts[peak], crosses, minutes,
             double.MinNumber(UsedMemoryHeadroom(options, member), member.Resident?.RoomForKeys ?? double.NaN),
             Headroom(options, capacity.DiskBytesPerSecond, member.Use?.DiskBytesPerSecond),
             Headroom(options, capacity.NetworkBytesPerSecond, member.Use?.NetworkBytesPerSecond),

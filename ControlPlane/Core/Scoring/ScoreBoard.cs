@@ -60,18 +60,16 @@ internal sealed record SegmentScore(SegmentId Segment, double Now, double Peak, 
 /// <param name="PerStep">mcore per step of the field.</param>
 /// <param name="CrossesAt">Start of the first step above the sharding threshold; null where there is none.</param>
 /// <param name="MinutesOver">Minutes of the horizon above the threshold.</param>
-/// <param name="Headroom">Threshold − peak, mcore; negative when over.</param>
 internal sealed record ShardScore(
     ShardId Shard, double Now, IReadOnlyList<double> PerStep, double Peak, DateTimeOffset PeakAt, DateTimeOffset? CrossesAt, double MinutesOver,
-    double Headroom, double Confidence);
+    double Confidence);
 
 /// <summary>Score of what a node leads and follows, with what its process uses beside that.</summary>
 /// <param name="BaseMillicores">What the process uses beside its segments as a rule (<see cref="NodeBase"/>); part of every step.</param>
 /// <param name="PerStep">mcore per step of the field.</param>
 /// <param name="PeakRatio">Peak ÷ CPU capacity; NaN where the capacity is not limited.</param>
 /// <param name="CrossesAt">Start of the first step outside the comfort zone; null where there is none.</param>
-/// <param name="HeadroomMillicores">Comfort zone − peak, mcore; NaN where not limited.</param>
 /// <param name="MemoryHeadroomBytes">What one plan may add; NaN where unknown or not limited. For disk and network: comfort zone − present use, bytes a second.</param>
 internal sealed record NodeScore(
     NodeId Node, double BaseMillicores, double Now, IReadOnlyList<double> PerStep, double Peak, double PeakRatio, DateTimeOffset PeakAt, DateTimeOffset? CrossesAt,
-    double MinutesOver, double HeadroomMillicores, double MemoryHeadroomBytes, double DiskHeadroom, double NetworkHeadroom, double Confidence);
+    double MinutesOver, double MemoryHeadroomBytes, double DiskHeadroom, double NetworkHeadroom, double Confidence);

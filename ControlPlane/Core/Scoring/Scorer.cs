@@ -100,6 +100,6 @@ internal static class Scorer
         var trust = segments.Length > 0 ? segments.Sum(s => Weight(s) * outlook.Trust[s]) / segments.Sum(Weight) : 0;
         return new ShardScore(
             shard, segments.Sum(s => (double)(input.Measured.Of(LoadRole.Lead, s) ?? 0)), scores, scores[peak], outlook.Field.Starts[peak],
-            crossesAt, minutes, options.ThresholdMillicores - scores[peak], Confidence(sum, peak, trust));
+            crossesAt, minutes, Confidence(sum, peak, trust));
     }
 }

@@ -42,9 +42,6 @@ internal sealed class PaperBurden
     /// <summary>Load of each member when the segments cost what was measured, mcore.</summary>
     public double[] Of(MeasuredLoad measured, ImmutableArray<ShardId> owners) => Sum(owners, (role, s) => (role == LoadRole.Lead ? measured.Cpu : measured.FollowerCpu)[s]);
 
-    /// <summary>What the shards lead, as of the last sum, mcore, in the order of the map.</summary>
-    public IReadOnlyList<double> Led => shards[(int)LoadRole.Lead];
-
     private double[] Sum(ImmutableArray<ShardId> owners, Func<LoadRole, int, double> cost)
     {
         for (var role = 0; role < 2; role++)

@@ -61,30 +61,4 @@ internal sealed record PaperLoads(DateTimeOffset Start, TimeSpan Step, IReadOnly
         IReadOnlyList<float[]> Scaled(IReadOnlyList<float[]> all) => [.. all.Select(c => Array.ConvertAll(c, v => (float)(v * factor)))];
         return factor == 1 ? this : this with { Lead = Scaled(Lead), Follow = Follow is null ? null : Scaled(Follow) };
     }
-
-    /// <summary>The same in shorter steps, straight lines between the middles of the steps. A value that has a gap for a neighbour goes on as it is.</summary>
-    public PaperLoads Finer(int parts)
-    {
-        IReadOnlyList<float[]> Fine(IReadOnlyList<float[]> all)
-        {
-            var fine = new float[all.Count * parts][];
-            for (var i = 0; i < fine.Length; i++)
-            {
-                var at = ((i + 0.5) / parts) - 0.5;
-                var (low, part) = ((int)Math.Floor(at), at - Math.Floor(at));
-                var (one, other) = (all[Math.Max(0, low)], all[Math.Min(all.Count - 1, low + 1)]);
-                var own = all[i / parts];
-                fine[i] = new float[own.Length];
-                for (var s = 0; s < own.Length; s++)
-                {
-                    var between = ((1 - part) * one[s]) + (part * other[s]);
-                    fine[i][s] = double.IsNaN(between) ? own[s] : (float)between;
-                }
-            }
-
-            return fine;
-        }
-
-        return parts == 1 ? this : this with { Step = Step / parts, Lead = Fine(Lead), Follow = Follow is null ? null : Fine(Follow) };
-    }
 }

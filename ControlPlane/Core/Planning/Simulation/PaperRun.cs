@@ -31,7 +31,7 @@ internal sealed class PaperRun
     private PaperBurden burden;
     private DateTimeOffset now;
     private int ticks;
-    private double overload, violation, violated, worst, peak, sum;
+    private double overload, violation, worst, peak, sum;
     private long judged;
 
     /// <param name="columnTicks">Steps that are folded into one column of the result, at least 1.</param>
@@ -123,7 +123,7 @@ internal sealed class PaperRun
     {
         PaperMove[] all = [.. ended, .. queue.Unfinished()];
         return new PaperResult(
-            from, now, overload, violation, violated, worst, all.Sum(m => m.Bytes), all.Count(m => m.Reversed), peak, judged > 0 ? sum / judged : double.NaN, all,
+            from, now, overload, violation, worst, all.Sum(m => m.Bytes), all.Count(m => m.Reversed), peak, judged > 0 ? sum / judged : double.NaN, all,
             queue.UnderWay.Count() - (all.Length - ended.Count), transfers.Count, map, options.TickSeconds * columnTicks, columns);
     }
 
@@ -187,7 +187,6 @@ internal sealed class PaperRun
             columns.Add(column);
         }
 
-        var anyone = false;
         for (var n = 0; n < members.Length; n++)
         {
             var capacity = members[n].Member.Capacity.CpuMillicores;
@@ -201,14 +200,11 @@ internal sealed class PaperRun
             var violates = options.Queue.Violates(utilisation);
             overload += utilisation > options.ComfortZone ? span.TotalMinutes : 0;
             violation += violates ? span.TotalMinutes : 0;
-            anyone |= violates;
             worst = Math.Max(worst, options.Queue.P99Ms(utilisation));
             peak = Math.Max(peak, utilisation);
             sum += utilisation;
             judged++;
             columns[^1][n] = float.IsNaN(columns[^1][n]) ? (float)utilisation : Math.Max(columns[^1][n], (float)utilisation);
         }
-
-        violated += anyone ? span.TotalMinutes : 0;
     }
 }

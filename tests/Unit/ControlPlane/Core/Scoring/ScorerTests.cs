@@ -27,7 +27,6 @@ public sealed class ScorerTests
         Assert.Equal(ClusterCase.Now.AddHours(9), shard.PeakAt);
         Assert.Equal(ClusterCase.Now.AddHours(3), shard.CrossesAt);
         Assert.Equal(21 * 60, shard.MinutesOver);
-        Assert.Equal(-50, shard.Headroom, 1e-3);
         Assert.Equal(100, shard.Now, 1e-3);
         Assert.Equal(35, shard.PerStep.Count);
     }
@@ -42,7 +41,6 @@ public sealed class ScorerTests
         Assert.Equal(180, board.Nodes[0].Now, 1e-3);
         Assert.Equal(80, board.Nodes[0].Peak, 1e-3);
         Assert.Equal(0.4, board.Nodes[0].PeakRatio, 1e-6);
-        Assert.Equal(140 - 80, board.Nodes[0].HeadroomMillicores, 1e-3);
         Assert.Equal((0.7 * (1L << 30)) - (1L << 29), board.Nodes[0].MemoryHeadroomBytes, 1.0);
         Assert.Null(board.Nodes[0].CrossesAt);
         Assert.Equal(60 + 10, board.Nodes[1].Peak, 1e-3);

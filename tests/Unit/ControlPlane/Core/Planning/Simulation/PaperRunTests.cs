@@ -14,7 +14,6 @@ public sealed class PaperRunTests
 
         Assert.Equal(10, result.OverloadNodeMinutes, 9);
         Assert.Equal(10, result.ViolationMinutes, 9);
-        Assert.Equal(10, result.ViolatedMinutes, 9);
         Assert.Equal(9.2103, result.WorstP99Ms, 3);
         Assert.Equal(0.9, result.Peak, 6);
         Assert.Equal(0.5, result.Mean, 6);
@@ -23,11 +22,11 @@ public sealed class PaperRunTests
     }
 
     [Fact]
-    public void Nodes_count_one_by_one_and_the_cluster_once()
+    public void Nodes_count_one_by_one()
     {
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 2]), PaperCase.Constant(4, 950, 950), new NoMovesPolicy());
 
-        Assert.Equal((8, 8, 4), (result.OverloadNodeMinutes, result.ViolationMinutes, result.ViolatedMinutes));
+        Assert.Equal((8, 8), (result.OverloadNodeMinutes, result.ViolationMinutes));
     }
 
     [Fact]
