@@ -26,7 +26,8 @@ internal sealed class PeakConsole(ConsoleClient client)
     public ModelClockAnchor Clock { get; } = ModelClockAnchor.Peek(new FolderDocuments(client.Folder))!;
 
     /// <summary>Starts a control plane with default options, which only watches.</summary>
-    public static Task<PeakConsole> WatchAsync(PeakCluster cluster, Cleanup cleanup) => StartAsync(cluster, Checkout.Own, [], [], cleanup);
+    public static Task<PeakConsole> WatchAsync(PeakCluster cluster, string program, Cleanup cleanup) =>
+        StartAsync(cluster, program, [], [], cleanup);
 
     /// <summary>Starts a control plane with default options that may move data.</summary>
     /// <param name="offset">How far its clock is ahead of real time.</param>
@@ -35,7 +36,7 @@ internal sealed class PeakConsole(ConsoleClient client)
         var now = TimeProvider.System.GetUtcNow();
         PrivateFolder.Create(FolderOf(cluster));
         (ModelClockAnchor.Fresh(now, factor: 1) with { Model = now + offset }).Save(new FolderDocuments(FolderOf(cluster)));
-        return StartAsync(cluster, settings.Checkout, [], AllowMoves(settings), cleanup);
+        return StartAsync(cluster, settings.Checkout.ControlPlane, [], AllowMoves(settings), cleanup);
     }
 
     /// <summary>Starts a control plane on a fast clock. It makes no plan before <see cref="StartPlanningAsync"/>.</summary>
@@ -48,7 +49,7 @@ internal sealed class PeakConsole(ConsoleClient client)
         ];
         string[] arguments =
             ["--clock", $"{settings.Clock}", "--threshold", $"{settings.QuotaMillicores * 84 / 100}", .. AllowMoves(settings)];
-        return StartAsync(cluster, settings.Checkout, options, [.. arguments, .. flags], cleanup);
+        return StartAsync(cluster, settings.Checkout.ControlPlane, options, [.. arguments, .. flags], cleanup);
     }
 
     /// <summary>The real time of the first boundary of the five-minute buckets that is at least so far ahead.</summary>
@@ -140,13 +141,13 @@ internal sealed class PeakConsole(ConsoleClient client)
     public async Task<int> MeasuredShardsAsync() => MeasuredShards(await client.GetAsync("/api/v1/shards"));
 
     private static async Task<PeakConsole> StartAsync(
-        PeakCluster cluster, Checkout checkout, string[] options, string[] arguments, Cleanup cleanup)
+        PeakCluster cluster, string program, string[] options, string[] arguments, Cleanup cleanup)
     {
         var folder = FolderOf(cluster);
         string[] command =
         [
             "env", .. options.Select(option => $"SHARDCONSOLE_{option}"), "taskset", "-c", $"{PeakSettings.ControlCore}", "dotnet",
-            checkout.ControlPlane, "--data", folder, .. cluster.ConsoleArguments, .. arguments,
+            program, "--data", folder, .. cluster.ConsoleArguments, .. arguments,
         ];
         var client = await ConsoleClient.StartAsync(command, folder, TimeProvider.System, process => cleanup.Add(process));
         await WaitAsync(cleanup.Add(client), "/api/v1/shards", shards => MeasuredShards(shards) == cluster.Ports.Count);

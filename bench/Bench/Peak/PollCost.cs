@@ -13,7 +13,7 @@ internal static class PollCost
         var clusters = await Task.WhenAll(
             new[] { false, true }.Select(watched => Task.Run(() => PeakCluster.Start(settings, watched, cleanup))));
         await Task.WhenAll(clusters.Select(cluster => Tenants.CreateAsync(cluster)));
-        await PeakConsole.WatchAsync(clusters[1], cleanup);
+        await PeakConsole.WatchAsync(clusters[1], Checkout.Own.ControlPlane, cleanup);
 
         // Our nodes recompile a method after 30 calls, and they report once a second.
         await Task.Delay(TimeSpan.FromSeconds(settings.IsOurs ? 40 : 2));

@@ -19,6 +19,7 @@ internal static class WatchBench
         var days = Given.Whole("--days", 14, "Days of imported history", least: 0);
         var seconds = Given.Whole("--seconds", 300, "Seconds that are measured; each 300 have one forecast");
         var settle = Given.Whole("--settle", 120, "Seconds before that", least: 0);
+        var program = Scale.ControlPlaneBench.ProgramOption();
         primaries.Validators.Add(given =>
         {
             if (given.GetValueOrDefault<int>() is 1 or 2)
@@ -28,14 +29,15 @@ internal static class WatchBench
         });
         var command = new Command("watch", "The control plane's CPU and memory beside a Valkey cluster.")
         {
-            primaries, days, seconds, settle,
+            primaries, days, seconds, settle, program,
         };
         command.SetAction(async (given, _) =>
         {
             var passed = !PeakCluster.ReportMissing("valkey");
             foreach (var count in given.GetValue(primaries) is > 0 and var only ? [only] : new[] { 6, 60 })
             {
-                passed = passed && await RunAsync(count, given.GetValue(days), given.GetValue(seconds), given.GetValue(settle));
+                passed = passed && await RunAsync(
+                    given.GetRequiredValue(program), count, given.GetValue(days), given.GetValue(seconds), given.GetValue(settle));
             }
 
             return passed ? 0 : 1;
@@ -43,12 +45,12 @@ internal static class WatchBench
         return command;
     }
 
-    private static async Task<bool> RunAsync(int primaries, int days, int seconds, int settle)
+    private static async Task<bool> RunAsync(string program, int primaries, int days, int seconds, int settle)
     {
         using var cleanup = new Cleanup();
         var cluster = PeakCluster.StartValkey(primaries, millicores: 1000, cleanup);
         await using var client = await cluster.ConnectAsync();
-        var console = await PeakConsole.WatchAsync(cluster, cleanup);
+        var console = await PeakConsole.WatchAsync(cluster, program, cleanup);
         await SendAsync(client.GetDatabase(), 20);
         if (days > 0)
         {

@@ -58,6 +58,8 @@ internal static class ControlPlaneBench
         Peer.Run("dotnet", [program, "import", log, "--data", folder]);
 
         using var plane = new MeasuredPlane(program, folder, ["--base-port", "0"]);
+        await plane.ServingAsync();
+        var firstPage = plane.Age;
         await plane.ForecastAsync();
         var startCpu = plane.Process.CpuSeconds();
         var idle = await CoresAsync(plane, () => Task.Delay(TimeSpan.FromSeconds(IdleSeconds)));
@@ -70,6 +72,7 @@ internal static class ControlPlaneBench
         var cycle = (plane.Process.CpuSeconds() - before) / Cycles;
         var (memory, state) = (plane.Process.Megabytes().Most, plane.State.Length / 1e6);
         Console.WriteLine($"Three local nodes, 1024 segments, load on {LoadedKeys} keys");
+        Row("until the first page", firstPage, "s");
         Row("CPU until the first forecast", startCpu, "s");
         Row($"CPU in the next {IdleSeconds} s", idle, "cores");
         Row("CPU of a further forecast", cycle, "s");

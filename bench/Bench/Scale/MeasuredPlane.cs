@@ -39,6 +39,9 @@ internal sealed class MeasuredPlane : IDisposable
     /// <summary>The file of the models, which is first written when all of them are trained.</summary>
     public FileInfo State { get; }
 
+    /// <summary>Waits until the console serves a page.</summary>
+    public Task ServingAsync() => WaitAsync("served no page", IsServingAsync, pollMs: 100);
+
     /// <summary>Waits for the first forecast.</summary>
     public Task ForecastAsync() => WaitAsync("made no forecast", HasForecastAsync);
 
@@ -69,7 +72,7 @@ internal sealed class MeasuredPlane : IDisposable
         http.Dispose();
     }
 
-    private async Task WaitAsync(string failure, Func<Task<bool>> isDone)
+    private async Task WaitAsync(string failure, Func<Task<bool>> isDone, int pollMs = 500)
     {
         while (!await isDone())
         {
@@ -78,7 +81,21 @@ internal sealed class MeasuredPlane : IDisposable
                 throw new InvalidOperationException($"The control plane has {failure} after {Age:0} s.");
             }
 
-            await Task.Delay(500);
+            await Task.Delay(pollMs);
+        }
+    }
+
+    private async Task<bool> IsServingAsync()
+    {
+        try
+        {
+            using var page = await http.GetAsync("/");
+            return page.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            // It is starting.
+            return false;
         }
     }
 
