@@ -22,6 +22,9 @@ internal interface ILoadRecorder
     /// <summary>Keys that a command over the whole key space walked in a segment, as leader. Their CPU is the command's.</summary>
     void Scanned(SegmentId segment, long keys);
 
+    /// <summary>CPU of a command that is still running on a segment. <see cref="Served"/> must not count it again.</summary>
+    void Worked(SegmentId segment, long cpuTicks);
+
     /// <summary>Takes what belongs to no key, and slow commands. Unlike the other members, it takes a short lock.</summary>
     WorkLog Work { get; }
 

@@ -96,6 +96,9 @@ internal sealed class LoadRecorder : ILoadRecorder
     }
 
     /// <inheritdoc/>
+    public void Worked(SegmentId segment, long cpuTicks) => Add(segment, Reads, 0, CpuTicks, cpuTicks);
+
+    /// <inheritdoc/>
     public void Followed(SegmentId segment, long cpuTicks) => Add(segment, FollowedEntries, 1, FollowerTicks, cpuTicks);
 
     /// <inheritdoc/>

@@ -85,7 +85,7 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
         }
         else
         {
-            services.Jobs.Submit(replica, Segment, HashSlot, job, this);
+            services.Jobs.Submit(replica, Segment, HashSlot, job, Spec.Name, this);
         }
     }
 

@@ -181,7 +181,7 @@ internal sealed class RedisRequests(World world) : IDisposable
     private void Submit(SimShard shard, string key, SegmentId segment, IAtomicJob job, Action<Answered, byte[]> done)
     {
         var (replica, queues) = runtime.Of(shard);
-        queues.Submit(replica, segment, SlotOf(key), job, new Waiter(done));
+        queues.Submit(replica, segment, SlotOf(key), job, "job", new Waiter(done));
     }
 
     private sealed class Waiter(Action<Answered, byte[]> done) : IProposalWaiter

@@ -19,8 +19,7 @@ internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot
 
     public int Slot => slot;
 
-    /// <summary>The timestamp at which this run began.</summary>
-    public long BeganAt { get; } = worker.Services.Clock.GetTimestamp();
+    public JobTimer Timer { get; } = new(worker.Services, draft?.SegmentId);
 
     /// <summary>Whether the node's memory limit is exceeded.</summary>
     public bool IsOutOfMemory => Services.View.Replicas is [{ IsOutOfMemory: true }, ..];

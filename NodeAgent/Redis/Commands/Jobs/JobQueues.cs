@@ -21,9 +21,9 @@ internal sealed class JobQueues(ClientServices services, Action<Action<JobWorker
     private Task deferred = Task.CompletedTask;
 
     /// <summary>Queues a job. The waiter is told as if it had proposed a write.</summary>
-    public void Submit(IShardReplica replica, SegmentId segment, int slot, IAtomicJob job, IProposalWaiter waiter)
+    public void Submit(IShardReplica replica, SegmentId segment, int slot, IAtomicJob job, string name, IProposalWaiter waiter)
     {
-        var run = new JobRun(services, job, slot, waiter);
+        var run = new JobRun(services, job, name, slot, waiter);
         lock (gate)
         {
             if (queues.TryGetValue((replica, segment), out var queue))

@@ -25,7 +25,7 @@ internal static class JobRouter
         }
 
         var waiter = new Waiter(protocol);
-        services.Workers.Post(worker => RunWithoutSlot(worker, new JobRun(services, job, slot, waiter), waiter));
+        services.Workers.Post(worker => RunWithoutSlot(worker, new JobRun(services, job, name, slot, waiter), waiter));
         if (await waiter.Outcome == ProposalOutcome.Applied)
         {
             return new JobResult(waiter.Reply, null);
@@ -82,7 +82,7 @@ internal static class JobRouter
             }
 
             var waiter = new Waiter(protocol);
-            services.Jobs.Submit(route.Replica!, route.Segment, slot, job, waiter);
+            services.Jobs.Submit(route.Replica!, route.Segment, slot, job, name, waiter);
             var outcome = await waiter.Outcome;
             if (outcome == ProposalOutcome.Applied)
             {

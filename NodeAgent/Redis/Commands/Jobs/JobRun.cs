@@ -1,11 +1,10 @@
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 
 /// <summary>A job on its way from the queue to its reply.</summary>
-internal sealed class JobRun(ClientServices services, IAtomicJob job, int slot, IProposalWaiter waiter)
+internal sealed class JobRun(ClientServices services, IAtomicJob job, string name, int slot, IProposalWaiter waiter)
 {
     private byte[] reply = [];
     private int heldBytes;
@@ -20,7 +19,6 @@ internal sealed class JobRun(ClientServices services, IAtomicJob job, int slot, 
     public bool TryRun(JobWorker worker, SegmentDraft? draft)
     {
         var (context, before) = (new JobContext(worker, draft, slot), draft?.Writes.Count ?? 0);
-        var began = services.Clock.GetTimestamp();
         try
         {
             job.Run(context, waiter.Protocol, worker.Reply);
@@ -41,7 +39,7 @@ internal sealed class JobRun(ClientServices services, IAtomicJob job, int slot, 
         finally
         {
             worker.Reply.Clear();
-            waiter.Charge(ProcessorTime.Of(services.Clock.GetTimestamp() - began));
+            context.Timer.Stop(name, waiter);
         }
     }
 

@@ -5,6 +5,7 @@ using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 
@@ -52,6 +53,8 @@ internal sealed class SegmentDraft : IDisposable
     public long WriteTicks { get; private set; }
 
     public ulong Term => hold.Term;
+
+    public SegmentId SegmentId => hold.Segment;
 
     private Lock Gate => replica.Gate(hold.Segment);
 

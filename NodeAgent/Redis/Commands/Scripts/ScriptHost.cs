@@ -19,7 +19,7 @@ internal sealed class ScriptHost(JobContext context, bool isReadOnly, bool refus
         using var host = new ScriptHost(context, isReadOnly, refusesGrowth);
         try
         {
-            use(context.Worker.BeginScript(context.BeganAt), host);
+            use(context.Worker.BeginScript(context.Timer.BeganAt), host);
         }
         catch (LimitExceededException e)
         {
@@ -43,7 +43,7 @@ internal sealed class ScriptHost(JobContext context, bool isReadOnly, bool refus
             throw new JobFailedException("ERR Script killed by user with SCRIPT KILL...");
         }
 
-        if (services.Clock.GetElapsedTime(context.BeganAt).TotalMilliseconds > services.Options.ScriptTimeMs)
+        if (context.Timer.Tick().TotalMilliseconds > services.Options.ScriptTimeMs)
         {
             throw new JobFailedException($"ERR Script exceeded the time limit of {services.Options.ScriptTimeMs} ms "
                 + $"({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.ScriptTimeMs)}) and changed nothing");

@@ -30,6 +30,10 @@ internal sealed class FakeLoad : ILoadRecorder
 
     public void Scanned(SegmentId segment, long keys) => Walked += keys;
 
+    public List<long> WorkedTicks { get; } = [];
+
+    public void Worked(SegmentId segment, long cpuTicks) => WorkedTicks.Add(cpuTicks);
+
     public void Followed(SegmentId segment, long cpuTicks)
     {
     }

@@ -25,4 +25,17 @@ public sealed class JobLoadTests : OneNodeScript
 
         Assert.Equal([kind, "write"], Load.Counted.Select(served => served.IsWrite ? "write" : "read"));
     }
+
+    [Fact]
+    public async Task A_long_script_is_charged_while_it_runs_and_is_one_slow_call()
+    {
+        Clock.AutoAdvanceAmount = TimeSpan.FromMilliseconds(1);
+        await using var client = Connect();
+
+        await client.PipeAsync("EVAL \"while true do end\" 1 a");
+        await client.RestAsync();
+
+        Assert.True(Load.WorkedTicks.Count > 10, $"It was charged {Load.WorkedTicks.Count} times.");
+        Assert.Equal([("eval", 1)], Load.Work.Take().Slow.Select(slow => (slow.Command, slow.Calls)));
+    }
 }
