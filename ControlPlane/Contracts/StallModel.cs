@@ -31,4 +31,7 @@ internal sealed record StallEvidence(double? CpuMs, IReadOnlyList<Blocker> Block
 {
     /// <summary>It was a replica without readers, so no client can have waited.</summary>
     public bool WasUnused { get; init; }
+
+    /// <summary>A wait that the server reported. A long command on our nodes holds only its segment, which no probe touches.</summary>
+    public ProbeWait? ReportedWait { get; init; }
 }

@@ -49,6 +49,11 @@ internal sealed class ClientHistory
             var own = samples.GetValueOrDefault(node) ?? (samples[node] = []);
             _ = own.Count == MostSamples && own.TryDequeue(out _);
             own.Enqueue(sample);
+            if (sample.Evidence?.ReportedWait is { } wait)
+            {
+                probes.AddReported(node, wait);
+            }
+
             if (sample.To - sweptAt > Kept)
             {
                 sweptAt = sample.To;

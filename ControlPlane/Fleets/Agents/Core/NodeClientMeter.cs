@@ -82,7 +82,15 @@ internal sealed class NodeClientMeter
         var keylessMs = accounts.SelectMany(account => account.KeylessMicros.Values).DefaultIfEmpty().Max() / 1000.0;
         var isUnknown = accounts.Count == 0 || keylessMs > Math.Max(ProbeWait.LeastMs, command.Ms);
         var cpuMs = reports.Sum(report => report.Status.Use.CpuMillicores * report.BucketMs) / 1000;
-        return new StallEvidence(cpuMs, isUnknown ? [] : [command]);
+        var evidence = new StallEvidence(cpuMs, isUnknown ? [] : [command]);
+        if (command.Ms < ProbeWait.LeastMs)
+        {
+            return evidence;
+        }
+
+        var ended = reports.First(report => report.Status.Account?.Slow.Contains(slowest!) == true);
+        var end = DateTimeOffset.FromUnixTimeMilliseconds(ended.BucketUnixMs + ended.BucketMs);
+        return evidence with { ReportedWait = new ProbeWait(end, command.Ms, HasWitness: true) };
     }
 
     private static ClientSample SampleOf(LoadReport report)

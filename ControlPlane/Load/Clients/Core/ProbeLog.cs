@@ -34,14 +34,29 @@ internal sealed class ProbeLog
             probes.Dequeue();
         }
 
-        while (waits.TryPeek(out var oldest) && (at - oldest.Wait.To).Duration() > WaitsKept)
+        ForgetWaits(at);
+    }
+
+    /// <summary>Adds a wait that a server reported up to a second after its end, unless a probe has met it.</summary>
+    public void AddReported(NodeId node, ProbeWait wait)
+    {
+        ForgetWaits(wait.To);
+        if (!waits.Any(known => known.Node == node && known.Wait.To > wait.From.AddSeconds(-1) && known.Wait.From < wait.To))
         {
-            waits.Dequeue();
+            waits.Enqueue((node, wait));
         }
     }
 
     /// <summary>The oldest first.</summary>
-    public ILookup<NodeId, ProbeWait> Waits() => waits.ToLookup(entry => entry.Node, entry => entry.Wait);
+    public ILookup<NodeId, ProbeWait> Waits() => waits.OrderBy(entry => entry.Wait.To).ToLookup(entry => entry.Node, entry => entry.Wait);
+
+    private void ForgetWaits(DateTimeOffset now)
+    {
+        while (waits.TryPeek(out var oldest) && (now - oldest.Wait.To).Duration() > WaitsKept)
+        {
+            waits.Dequeue();
+        }
+    }
 
     private ProbeWait? WaitOf(AnsweredProbe probe)
     {

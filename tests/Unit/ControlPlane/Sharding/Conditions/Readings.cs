@@ -78,6 +78,9 @@ internal sealed record NodeReadings
 {
     public Func<NodeStatus, NodeStatus> Status { get; init; } = status => status;
 
+    /// <summary>The CPU time of a script that ends in each reading.</summary>
+    public int ScriptMs { get; init; }
+
     public bool HasMetaLeader { get; init; } = true;
 
     public CheckOutcome Check { get; init; } = CheckOutcome.Equal;

@@ -59,12 +59,14 @@ internal sealed class RecordedNodes(ClientHistory clients) : IRecordedCluster
 
         var extra = misses[node.Id] = misses.GetValueOrDefault(node.Id) + read.Misses - 10;
         var (hits, missed) = ((90 * sequence) - extra, (10 * sequence) + extra);
+        var scriptMicros = sequence % IRecordedCluster.PollSeconds == 0 ? 1000L * read.Node.ScriptMs : 0;
+        SlowWork[] slow = scriptMicros > 0 ? [new("eval", null, null, 1, scriptMicros, scriptMicros)] : [];
         var resident = 200_000_000 + read.Memory + read.Buffers;
         var status = new NodeStatus(1, 1, new(read.Millicores, resident, 0, read.Network), read.Connections, default, false, [], [])
         {
             Replicas = [.. node.Replicas],
             Account = new(
-                new Dictionary<string, long> { ["keys"] = (long)(1000 * read.KeylessMillicores) }, [],
+                new Dictionary<string, long> { ["keys"] = (long)(1000 * read.KeylessMillicores) }, slow,
                 new(read.Memory, Readings.MaxMemory, read.Policy, resident, 1L << 33, read.Memory, 0, read.Buffers, 0, 0),
                 new(read.Keys, Math.Min(read.Keys, 1000), extra, read.Flushes),
                 new(100 * sequence, 900 * sequence, hits, missed, sent.ToDictionary(), 0, Readings.MaxClients, false)),
