@@ -142,6 +142,10 @@ internal sealed class PlanMaker(
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }
 
+    // That wait can take minutes, in which the newest run must not deny the overload. Storing a run would expire a waiting plan.
+    private static bool IsBackingOff(PlanFacts facts) =>
+        facts.Episodes.Remedies.Any(remedy => remedy.Surcharge > 0) && facts.Open.All(open => open.State != PlanState.Proposed);
+
     private async Task<Outcome> StoreAsync(PlanDecision decision, PlanFacts facts, Actor by, string? refreshes, CancellationToken cancellation)
     {
         var (input, result) = (facts.Input, decision.Result);
@@ -159,6 +163,7 @@ internal sealed class PlanMaker(
                 return new Outcome(null, plan.Reason, plan.Hash);
             case PlanDecision.Keep { Plan: var kept }:
                 return new Outcome(null, PlanText.StillWaiting(kept.Id, kept.IsLowPriority), kept.Id);
+            case PlanDecision.Wait { Result.NoPlan: NoPlan.Unpaid } when IsBackingOff(facts):
             case PlanDecision.Rest:
                 return new Outcome(null, result.Reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation));
             default:

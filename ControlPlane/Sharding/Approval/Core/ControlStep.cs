@@ -76,7 +76,7 @@ internal static class ControlStep
         List<CheckedHotSpot> unpaid, PlanFacts facts, List<CheckedHotSpot> spots, PlanningResult result)
     {
         var decision = Search(facts, spots.ConvertAll(spot => unpaid.Contains(spot) ? spot with { Action = HotSpotAction.NoMove } : spot));
-        if (decision is not PlanDecision.Rest)
+        if (decision is not (PlanDecision.Rest or PlanDecision.Wait))
         {
             return decision;
         }

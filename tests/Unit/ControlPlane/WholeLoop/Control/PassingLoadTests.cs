@@ -47,8 +47,16 @@ public sealed class PassingLoadTests
         {
             await run.PrepareAsync();
 
-            await run.PlayAsync();
+            var reasonWhileWaiting = "";
+            await run.PlayAsync(async () =>
+            {
+                if (run.World.Second == Start + 60)
+                {
+                    reasonWhileWaiting = (await run.Plane.Get<IPlanDesk>().ListAsync(default))[0].Reason;
+                }
+            });
 
+            Assert.Contains("costs more than it would have saved so far", reasonWhileWaiting, StringComparison.Ordinal);
             var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
                 .Select(plan => (plan.MadeAt - ControlCase.Zero).TotalSeconds).Order().ToList();
             Assert.True(plans.Exists(second => second is > Start and <= Start + 150), $"Plans after {string.Join(", ", plans)} s");
