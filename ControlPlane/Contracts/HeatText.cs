@@ -64,8 +64,8 @@ internal static class HeatText
         { Kind: CauseKind.HotKey, MoveHelps: true } =>
             "A plan can move it whole, unless it is pinned. Or cache it in the clients, or read it from replicas.",
         { Kind: CauseKind.HotKey } => "No move can split one key. Cache it in the clients, read it from replicas, or split it.",
-        { Kind: CauseKind.BigKey } => "It stalls whichever server holds it. Split the key, or read it in parts, as HSCAN and LRANGE can.",
-        { Kind: CauseKind.SlowCommand } => "It stalls whichever server runs it. Use a cheaper command, or smaller ranges.",
+        { Kind: CauseKind.BigKey } => "The key is slow on any server. Split it, or read it in parts, as HSCAN and LRANGE can.",
+        { Kind: CauseKind.SlowCommand } => "The command is slow on any server. Use a cheaper one, or smaller ranges.",
         { Kind: CauseKind.Unexplained } => Named[CommandLoad.Unexplained].Remedy,
         { Command: { } name } when Named.TryGetValue(name, out var text) => text.Remedy,
         { Command: "cluster|nodes" or "cluster|slots" or "cluster|shards" } =>

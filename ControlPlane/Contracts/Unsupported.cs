@@ -19,5 +19,6 @@ internal static class Unsupported
     public const string Commands = "This cluster does not count reads and writes per slot.";
 
     public const string HotKeys =
-        "No server has reported hot keys. That needs the HOTKEYS command of recent Redis versions, and takes about a minute.";
+        "No server has reported hot keys. Recent Redis versions do so within about a minute, through HOTKEYS. "
+        + "On other servers, a key is named once its slot is hot.";
 }

@@ -27,7 +27,7 @@ internal static class HealthConditions
             .SelectMany(shard => NeededBy(shard, downIds, can)).ToLookup(id => id);
         List<Condition> found =
         [
-            .. down.Select(node => OfDown(node, state, can, needed[node.Id].Count())),
+            .. down.Select(node => OfDown(node, down, state, can, needed[node.Id].Count())),
             .. state.Nodes.ExceptBy(downIds, node => node.Id).SelectMany(node => node.Problems, OfProblem)
                 .Where(condition => condition.Rule != ConditionTable.NoFailover || down.Count == 0)
                 .Where(condition => condition.Instance != NodeProblem.NoQuorum || needed.Count == 0),
@@ -66,12 +66,13 @@ internal static class HealthConditions
         return 2 * missing.Count >= shard.Replicas.Length ? missing : [];
     }
 
-    private static Condition OfDown(FleetNode node, FleetState state, FleetCapabilities can, int unavailableShards)
+    private static Condition OfDown(
+        FleetNode node, IReadOnlyList<FleetNode> down, FleetState state, FleetCapabilities can, int unavailableShards)
     {
         var (name, rule) = (node.Member.Name, ConditionTable.ServerDown);
         var isOutage = unavailableShards > 0;
         var outage = can.HasPrimaries
-            ? "Its slots are not served."
+            ? IncidentText.Join("Its slots are not served.", FailedReplicasOf(node, down, state))
             : $"Shards that have lost their quorum with it: {unavailableShards} of {state.Map.Shards.Length}. Their keys are not served.";
         var seen = node.HeardAt is { } at
             ? FormattableString.Invariant($"Last seen {at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.")
@@ -79,6 +80,20 @@ internal static class HealthConditions
         var error = state.Alerts.FirstOrDefault(alert => alert.Rule == rule && alert.Subject == name)?.Detail;
         var evidence = IncidentText.Join(isOutage ? outage : "", seen, error ?? rule.Remedy);
         return rule.On(name, $"Node {name} is down", evidence) with { Impact = rule.ImpactOn(ownsSlots: isOutage) };
+    }
+
+    // A replica's own condition has a long hold time, but it is why no failover ends this outage.
+    private static string FailedReplicasOf(FleetNode primary, IReadOnlyList<FleetNode> down, FleetState state)
+    {
+        var replicas = state.Map.Shards.Where(shard => shard.PreferredLeader == primary.Id).SelectMany(shard => shard.Replicas)
+            .Except([primary.Id]).ToList();
+        var names = down.IntersectBy(replicas, node => node.Id).Select(node => node.Member.Name).ToList();
+        if (names.Count == 0 || names.Count < replicas.Count)
+        {
+            return "";
+        }
+
+        return $"No replica can take over: {string.Join(" and ", names)} {(names.Count == 1 ? "is" : "are")} down too.";
     }
 
     private static Condition OfProblem(FleetNode node, NodeProblem problem)

@@ -42,6 +42,8 @@ internal static class Explanations
         return Spreads(one.Rule, other, isOneShard) || Spreads(other, one.Rule, isOneShard);
     }
 
+    public static bool IsClusterEcho(ConditionRule rule) => ClusterEchoes.Contains(rule);
+
     private static bool IsEcho(ConditionRule rule) => ClusterEchoes.Contains(rule) || ShardEchoes.Contains(rule);
 
     private static bool Leads(ConditionRule cause, ConditionRule effect) => cause == ConditionTable.LimitNear

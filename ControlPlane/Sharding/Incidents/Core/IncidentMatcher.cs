@@ -21,7 +21,7 @@ internal sealed class IncidentMatcher(ConditionTimer timer, ConditionTimers time
     public Incident? Find(IEnumerable<Incident> incidents)
     {
         var candidates = incidents.Where(IsOfSameGroup).OrderBy(i => i.State).ThenByDescending(i => i.Id).ToList();
-        Predicate<Incident>[] byPreference = [IsOpenOnSameServer, HasSpread, HasReturned, WasOpenAtOnset];
+        Predicate<Incident>[] byPreference = [HasFailedServerBehindIt, IsOpenOnSameServer, HasSpread, HasReturned, WasOpenAtOnset];
         if (byPreference.Select(candidates.Find).FirstOrDefault(match => match is not null) is { } related)
         {
             return related;
@@ -33,6 +33,10 @@ internal sealed class IncidentMatcher(ConditionTimer timer, ConditionTimers time
 
     private bool IsOfSameGroup(Incident incident) => incident.Group == Joining.Group && incident.AcknowledgedBy is null
         && (incident.Group != CauseGroup.Other || IsAlike(incident.Conditions[0]));
+
+    // An outage reaches every server, also those with an incident of their own.
+    private bool HasFailedServerBehindIt(Incident incident) => Explanations.IsClusterEcho(Joining.Rule)
+        && incident.Active.Any(other => other.Kind == ConditionTable.ServerDown.Kind && other.Outage && Overlaps(other));
 
     private bool IsOpenOnSameServer(Incident incident) => incident.Active.Where(IsRelated).Any(HasSameSubject);
 

@@ -46,7 +46,10 @@ internal sealed class IncidentTracker
 
         // An acknowledged loss may still be reported, and must not open again.
         var known = Incidents.SelectMany(i => i.AcknowledgedBy is null ? i.Active : i.Conditions).Select(c => c.Key).ToHashSet();
-        foreach (var timer in timers.Lasting.Where(t => t.Condition.Rule.OpensIncident))
+
+        // The table lists causes before their effects, which then find them.
+        var opening = timers.Lasting.Where(t => t.Condition.Rule.OpensIncident).OrderBy(t => ConditionTable.RankOf(t.Condition.Rule.Kind));
+        foreach (var timer in opening)
         {
             if (!known.Contains(timer.Condition.Key) && timer.Gone == TimeSpan.Zero)
             {

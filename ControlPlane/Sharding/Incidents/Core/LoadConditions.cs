@@ -52,10 +52,10 @@ internal sealed class LoadConditions(
             }
 
             // An overload that wanders lasts on no server, and so is the cluster's.
-            if (episode.Load >= PlanLimits.Full && episodes.Episodes.Any(other => Precedes(other, episode)))
+            if (episode.Load >= PlanLimits.Full && episodes.Episodes.FirstOrDefault(other => Precedes(other, episode)) is { } earlier)
             {
                 var moving = Of(ConditionTable.Saturated, "Saturation keeps moving") with { Subject = "" };
-                var began = $"It reached {name} at {Words.Time(episode.BeganAt, board.MadeAt)} UTC.";
+                var began = $"It reached {name} at {Words.Time(episode.BeganAt, board.MadeAt)} UTC, after {earlier.Subject}.";
                 yield return moving with { Evidence = began, Progress = IncidentText.Join($"It is now on {name}.", moving.Progress) };
             }
 
@@ -87,7 +87,7 @@ internal sealed class LoadConditions(
         }
 
         return resource == FindingResource.Cpu && episodes.Of(name) is { } open && episodes.Against(open).LastOrDefault() is { } failed
-            ? $"The relief by plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "did not last" : "is not proven yet")}, "
+            ? $"Plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "moved load that soon ended" : "has not paid off yet")}, "
                 + "so the next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
             : "";
     }

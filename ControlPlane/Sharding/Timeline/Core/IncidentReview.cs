@@ -32,7 +32,7 @@ internal static class IncidentReview
             .Where(e => Concerns(e, incident)).DistinctBy(e => e.Title).Take(MaxActions).Reverse().ToList();
         var rises = RisesOf(incident, view, end);
         var (helped, result) = Judge(incident, actions.FindLast(e => e.At > since && CanHelp(e)), view.Gaps, now);
-        if (rises is [{ After: not null } main, ..])
+        if (incident.Group is CauseGroup.Load or CauseGroup.Memory && rises is [{ After: not null } main, ..])
         {
             var when = incident.ResolvedAt is null ? "is now" : "was then";
             result += $" {Show.Sentence(main.Figure)} of {main.Server} {when} at {main.Format(main.After)}.";
@@ -87,13 +87,21 @@ internal static class IncidentReview
             : (true, $"It ended right after this change: {action.Title}.");
     }
 
+    // Overload shows in latency, and full memory in errors. Anything can be behind a failure.
+    private static bool MayBelong(CauseGroup figure, CauseGroup incident) => incident switch
+    {
+        CauseGroup.Load => figure is CauseGroup.Load or CauseGroup.Other,
+        CauseGroup.Memory => figure is CauseGroup.Memory or CauseGroup.Availability,
+        _ => true,
+    };
+
     private static List<FigureRise> RisesOf(Incident incident, TimelineView view, DateTimeOffset end)
     {
         var (since, servers, lead) = (incident.Since, incident.Servers, incident.Lead.Subject);
         var rises = new List<(FigureRise Rise, bool IsMain)>();
         foreach (var server in view.Servers.Where(server => servers.Count == 0 || servers.Contains(server.Server)))
         {
-            foreach (var figure in Figures)
+            foreach (var figure in Figures.Where(figure => MayBelong(figure.Group, incident.Group)))
             {
                 var points = view.Times.Zip(figure.Of(server), (at, value) => (At: at, End: at.AddSeconds(view.StepSeconds), Value: value))
                     .Where(point => point.Value is not null).ToList();

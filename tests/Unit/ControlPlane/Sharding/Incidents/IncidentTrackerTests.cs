@@ -303,6 +303,22 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
+    public void The_effects_of_a_failed_primary_join_its_incident_rather_than_an_earlier_one_of_their_server()
+    {
+        var refusals = ConditionTable.ClientErrors.On("a", "a answers NOREPLICAS", "");
+        var errors = ConditionTable.ClientErrors.On("c", "c answers CLUSTERDOWN", "");
+        var echo = ConditionTable.ClusterFail.On("a", "a reports a failed cluster", "") with { Impact = Impact.Outage };
+        string[] primaries = ["a", "b", "c"];
+        seen = seen with { Shards = primaries.ToLookup(name => name, name => new ShardId(name[0])) };
+        Run(60, refusals);
+        Run(10, refusals, errors);
+        Run(60, refusals, errors, echo, Down("b") with { Impact = Impact.Outage });
+
+        var incidents = tracker.Incidents.OrderBy(incident => incident.Id);
+        Assert.Equal([("client-errors", 1), ("server-down", 3)], incidents.Select(incident => (incident.Kind, incident.Conditions.Count)));
+    }
+
+    [Fact]
     public void A_repeated_flush_does_not_grow_its_incident_without_bound()
     {
         for (var flush = 0; flush < 300; flush++)

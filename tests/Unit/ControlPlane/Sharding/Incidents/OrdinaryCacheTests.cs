@@ -144,6 +144,18 @@ public sealed class OrdinaryCacheTests
         Assert.Equal(("server-down", IncidentSeverity.Critical), (Only.Kind, Only.Severity));
     }
 
+    [Theory]
+    [InlineData(true, "Its slots are not served. Last seen")]
+    [InlineData(false, "Its slots are not served. No replica can take over: 127.0.0.1:7004 is down too.")]
+    public void An_outage_names_the_replica_that_cannot_take_over(bool isReplicaUp, string detail)
+    {
+        cache.Run(5);
+        (cache.Servers[0].IsUp, cache.Servers[3].IsUp) = (false, isReplicaUp);
+        cache.Run(20);
+
+        Assert.StartsWith(detail, Only.Detail, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Refused_requests_open_at_once_but_our_own_refused_pings_do_not()
     {
@@ -180,6 +192,7 @@ public sealed class OrdinaryCacheTests
         Assert.Equal(1, incident.Revision);
         Assert.Equal("Saturation keeps moving", incident.Title);
         Assert.Contains("It is now on 127.0.0.1:7003.", incident.Detail, StringComparison.Ordinal);
+        Assert.Matches(@"UTC, after 127\.0\.0\.1:700[12]", incident.Detail);
     }
 
     [Fact]

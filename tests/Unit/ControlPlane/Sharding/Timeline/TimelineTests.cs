@@ -209,9 +209,10 @@ public abstract class TimelineTests : IDisposable
 
     private async Task StoreOverloadAsync()
     {
+        // Its memory and its errors rise too, for reasons of their own.
         double[] loads = [0.4, 0.6, 0.99, 0.95, 0.5];
         var frames = loads.Select((cpu, i) =>
-            new ServerFrame(Start.AddMinutes(i), Start.AddMinutes(i + 1), [new("n1", cpu, cpu, 0.5, 1, 0)], [])
+            new ServerFrame(Start.AddMinutes(i), Start.AddMinutes(i + 1), [new("n1", cpu, cpu, 0.1 + (0.2 * i), 1, 10 * i)], [])
             {
                 Causes = [new("n1", cpu, new(1000, 0, 0, 0), [new(CauseKind.HotKey, 0.6) { Name = cpu > 0.9 ? "post:7" : "calm" }], [])],
             });
