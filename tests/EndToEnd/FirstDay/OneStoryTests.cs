@@ -36,7 +36,7 @@ public sealed class OneStoryTests : IDisposable
         var key = $"{(await rest.PostAsync("/api/v1/tokens", new { name = "cli", role = "viewer", days = 1 })).GetProperty("secret")}";
         await ImportAsync(cluster, console);
         await WaitingPlanAsync(rest);
-        var peak = TimeProvider.System.GetUtcNow().AddHours(2).ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+        var peak = TimeProvider.System.GetUtcNow().AddHours(4).ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
         await rest.PostAsync(
             "/api/v1/events", new { name = "sale", rule = $"once {peak}", minutes = 150, zone = "UTC", scope = "all", factor = 1.1 });
         await Eventually.TrueAsync("the event is forecast", async () =>
@@ -115,12 +115,12 @@ public sealed class OneStoryTests : IDisposable
         (await rest.GetAsync("/api/v1/plans")).Items().Where(plan => plan.GetProperty("state").ValueEquals("Proposed"))
             .Select(plan => plan.GetProperty("id").GetString()).FirstOrDefault());
 
-    // The first primary peaks every day, two hours from now.
+    // The first primary peaks every day, four hours from now. A nearer peak can get a plan that covers only its first minutes.
     private async Task ImportAsync(EngineCluster cluster, ConsoleProcess console)
     {
         await Backfill.WriteAsync(
             folder.FullName, cluster.Servers, [], 4, (server, _, ago) =>
-                server == cluster.A && ago % 86_400 / 3600 is 20 or 21 ? 1.07 : 0.015);
+                server == cluster.A && ago % 86_400 / 3600 is 18 or 19 ? 1.07 : 0.015);
         var address = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "prometheus.yml"), "{}");
         using var prometheus = new RunningProgram(
