@@ -102,13 +102,14 @@ internal static class EpisodeTracker
         var (segments, then) = (undo.SegmentsIn(load.Map).ToList(), started.Before);
         var moved = Math.Max(segments.Sum(then.Present), segments.Sum(segment => then.Of(LoadRole.Lead, segment) ?? 0));
 
-        // Weighted by load, so that the bystanders of a leader transfer do not hide its hot keys.
+        // Weighted by load, so that neither idle bystanders nor those that have just cooled hide its hot keys.
         double Weighted(Func<int, double> other) => segments.Sum(segment => then.Present(segment) * other(segment));
-        var usualShare = Weighted(s => float.MaxNumber(0, then.Window?.Earlier[s] ?? 0)) / Math.Max(1e-9, Weighted(then.Present));
+        var usual = Weighted(segment => double.MinNumber(then.Present(segment), then.Window?.Earlier[segment] ?? double.NaN));
         return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, worst.Load, moved)
         {
             LoadSeconds = worst.Seconds,
-            UsualMillicores = usualShare * segments.Sum(then.Present),
+            UsualMillicores = segments.Sum(then.Present) * usual / Math.Max(1e-9, Weighted(then.Present)),
+            Queueing = Math.Clamp(worst.Rate / load.HarmAt(worst.Load), 1, SaturatedRate),
         };
     }
 

@@ -42,6 +42,9 @@ internal sealed record Remedy(
     /// <summary>The part of their load that is no rise over the last minutes.</summary>
     public double UsualMillicores { get; init; }
 
+    /// <summary>The harm at its start, as a multiple of what the CPU alone explains. It saves that too while no node is full.</summary>
+    public double Queueing { get; init; } = 1;
+
     /// <summary>What it saved by moving the rise.</summary>
     public double Saved { get; init; }
 
@@ -96,7 +99,7 @@ internal sealed record Remedy(
             return this with { State = RemedyState.Lapsed };
         }
 
-        var gain = without.Sum(load.HarmAt) - with.Sum(load.HarmAt);
+        var gain = (highest < PlanLimits.Full ? Queueing : 1) * (without.Sum(load.HarmAt) - with.Sum(load.HarmAt));
         if (!hasEffect || gain < 0)
         {
             return this with { State = RemedyState.Unproven };

@@ -55,7 +55,7 @@ internal sealed class LoadWindow
 
     public LoadSample Newest => samples[^1];
 
-    /// <summary>Each leader's mean CPU in the older half of the window.</summary>
+    /// <summary>Each leader's mean CPU in the older half of the window; NaN if it was never measured then.</summary>
     public float[] Earlier => earlier.Value;
 
     /// <summary>The newest samples that cover a time, oldest first.</summary>
@@ -83,6 +83,6 @@ internal sealed class LoadWindow
     private float[] MeanOfOlderHalf()
     {
         var older = samples[..((samples.Count + 1) / 2)];
-        return [.. older[0].Cpu.Select((_, segment) => older.Average(sample => sample.Cpu[segment]))];
+        return [.. older[0].Cpu.Select((_, s) => older.Select(o => o.Cpu[s]).Where(float.IsFinite).DefaultIfEmpty(float.NaN).Average())];
     }
 }

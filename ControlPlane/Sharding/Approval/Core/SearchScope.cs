@@ -15,11 +15,6 @@ internal static class SearchScope
     public static PlanningInput Restraining(this PlanningInput input, IEnumerable<Restraint> restraints)
     {
         var (map, nodes) = (input.Scores.Map, restraints.Select(restraint => restraint.Node).ToHashSet());
-        if (nodes.Count == 0)
-        {
-            return input;
-        }
-
         var alive = Placement.Alive(input.Scores.Members);
         var shards = map.Shards.Where(shard => nodes.Contains(Placement.LeaderOf(shard, alive))).Select(shard => shard.Id).ToHashSet();
         var segments = input.Scores.Segments.Select(score => score.Segment).Where(segment => shards.Contains(map.OwnerOf(segment)));

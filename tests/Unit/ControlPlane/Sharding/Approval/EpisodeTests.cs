@@ -64,12 +64,14 @@ public sealed class EpisodeTests
     }
 
     [Theory]
-    [InlineData(5, true)]
-    [InlineData(25, false)]
-    public void A_remedy_that_has_saved_its_price_is_not_held_against_the_next(int seconds, bool isRaised)
+    [InlineData(5, 1, 600, true)]
+    [InlineData(25, 1, 600, false)]
+    [InlineData(5, 4, 600, false)]
+    [InlineData(3, 4, 920, true)] // Requests still queue.
+    public void A_remedy_that_has_saved_its_price_is_not_held_against_the_next(int seconds, double queueing, double source, bool isRaised)
     {
-        var remedy = new Remedy("abcd", ClusterCase.Now, 4, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400);
-        var working = Overloads.Of(new ClusterCase().Loaded(600, 400).Board(), seconds, Hot with { Remedies = [remedy] });
+        var remedy = new Remedy("abcd", ClusterCase.Now, 4, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400) { Queueing = queueing };
+        var working = Overloads.Of(new ClusterCase().Loaded(source, source - 200).Board(), seconds, Hot with { Remedies = [remedy] });
 
         var cooled = Overloads.Of(new ClusterCase().Loaded(600, 10).Board(), 5, working);
 
@@ -108,19 +110,23 @@ public sealed class EpisodeTests
     }
 
     [Theory]
-    [InlineData(0, 98)]
-    [InlineData(200, 700)]
-    public void The_bystanders_of_a_plan_do_not_hide_that_it_moved_a_new_hot_key(float keyBefore, double usual)
+    [InlineData(0, 1, 98)]
+    [InlineData(0, 3, 98)]
+    [InlineData(200, 1, 700)]
+    [InlineData(float.NaN, float.NaN, 700)]
+    public void The_bystanders_of_a_plan_do_not_hide_that_it_moved_a_new_hot_key(float keyBefore, float othersBefore, double usual)
     {
         var board = new ClusterCase().With(1, [200, .. Enumerable.Repeat(12.5, 40)]).With(2, 10).Board();
         var now = new LoadSample(TimeSpan.FromMinutes(1), board.Measured.Cpu, []);
-        var before = board.Measured with { Window = new([now with { Cpu = [keyBefore, .. now.Cpu[1..]] }, now], 2 * now.Span) };
+        var earlier = now with { Cpu = [keyBefore, .. now.Cpu[1..].Select(cpu => othersBefore * cpu)] };
+        var before = board.Measured with { Window = new([earlier, now], 2 * now.Span) };
         var plan = PlanWorld.Of("hot", 0);
         plan = plan with { Moves = [.. Enumerable.Range(0, 41).Select(segment => plan.Moves[0] with { Segment = new((ushort)segment) })] };
 
         var log = EpisodeTracker.Next(Hot, ClusterLoad.Of(board), board.MadeAt, default, [new(plan, board.MadeAt, 1, before, true)]);
 
         Assert.Equal(usual, Assert.Single(log.Remedies).UsualMillicores, 5.0);
+        Assert.Equal(4, log.Remedies[0].Queueing, 1e-6);
     }
 
     [Theory]
