@@ -17,6 +17,10 @@ public sealed record NodeProblem(string Title, string Detail, bool IsFault = fal
     /// <summary>Its row in the control plane's table of conditions, for a server that is polled. Never on the wire.</summary>
     [JsonIgnore]
     public string? Kind { get; init; }
+
+    /// <summary>No failure in another shard can have caused it. Never on the wire.</summary>
+    [JsonIgnore]
+    public bool IsLocal { get; init; }
 }
 
 /// <summary>What a problem means for clients.</summary>

@@ -33,6 +33,9 @@ internal sealed record Condition(ConditionRule Rule, string Subject, string Titl
     /// <summary>It reports an event that is already over, such as a single stall.</summary>
     public bool IsPast { get; init; }
 
+    /// <summary>No failure in another shard can have caused it, although one can cause others of its kind.</summary>
+    public bool IsLocal { get; init; }
+
     public string Key { get => field ?? $"{Rule.Kind} {Subject} {Instance}".TrimEnd(); init; }
 
     public IncidentSeverity Severity => Impact == Impact.Outage ? IncidentSeverity.Critical : Rule.Severity;

@@ -109,6 +109,9 @@ internal sealed record IncidentCondition(
     /// <summary>Keys were not served.</summary>
     public bool Outage { get; init; }
 
+    /// <inheritdoc cref="Condition.IsLocal"/>
+    public bool IsLocal { get; init; }
+
     /// <summary>An announcement has covered it.</summary>
     public bool Announced { get; init; }
 

@@ -29,8 +29,8 @@ internal static class NodeConditions
     {
         var (account, errors) = (reading.Latest!, reading.ErrorSeconds);
         var isAtMaxClients = node.ConnectedClients >= account.Clients.MaxClients || errors.ContainsKey(NodeMeter.Rejections);
-        var replies = Replies.Where(reply => errors.GetValueOrDefault(reply.Code) >= reply.Seconds)
-            .Select(reply => $"The node has just answered {reply.Code}: {reply.Remedy}.");
+        var answered = Array.FindAll(Replies, reply => errors.GetValueOrDefault(reply.Code) >= reply.Seconds);
+        var replies = answered.Select(reply => $"The node has just answered {reply.Code}: {reply.Remedy}.");
         (ConditionRule Rule, string Title, string? Detail)[] rows =
         [
             (ConditionTable.MemoryFull, "Memory full", WhyFull(account)),
@@ -48,6 +48,7 @@ internal static class NodeConditions
         {
             Impact = row.Rule.ImpactOn(ownsSlots: node.Replicas.Any(FleetNode.Leads)),
             Kind = row.Rule.Kind,
+            IsLocal = row.Rule == ConditionTable.ClientErrors && answered is [("MISCONF", _, _)],
         });
     }
 

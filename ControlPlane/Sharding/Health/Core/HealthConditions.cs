@@ -104,6 +104,7 @@ internal static class HealthConditions
         return rule.On(node.Member.Name, $"{problem.Title} on {node.Member.Name}", problem.Detail) with
         {
             Instance = problem.Title,
+            IsLocal = problem.IsLocal,
             Impact = impact,
         };
     }

@@ -39,6 +39,11 @@ internal static class Explanations
         }
 
         var isOneShard = isOneServer || seen.ShareShard(one.Subject, stored.Subject);
+        if (!isOneShard && (one.IsLocal || stored.IsLocal))
+        {
+            return false;
+        }
+
         return Spreads(one.Rule, other, isOneShard) || Spreads(other, one.Rule, isOneShard);
     }
 

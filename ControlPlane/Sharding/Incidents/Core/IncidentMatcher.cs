@@ -36,7 +36,8 @@ internal sealed class IncidentMatcher(ConditionTimer timer, ConditionTimers time
 
     // An outage reaches every server, also those with an incident of their own.
     private bool HasFailedServerBehindIt(Incident incident) => Explanations.IsClusterEcho(Joining.Rule)
-        && incident.Active.Any(other => other.Kind == ConditionTable.ServerDown.Kind && other.Outage && Overlaps(other));
+        && incident.Active.Where(other => other.Kind == ConditionTable.ServerDown.Kind && other.Outage && Overlaps(other))
+            .Any(other => Explanations.AreRelated(Joining, other, seen));
 
     private bool IsOpenOnSameServer(Incident incident) => incident.Active.Where(IsRelated).Any(HasSameSubject);
 

@@ -106,6 +106,7 @@ internal sealed class IncidentTracker
             JoinedAt = now,
             UsualShare = c.UsualShare,
             Outage = c.Impact == Impact.Outage,
+            IsLocal = c.IsLocal,
         };
     }
 

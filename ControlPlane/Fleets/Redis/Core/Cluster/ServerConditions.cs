@@ -96,6 +96,7 @@ internal static class ServerConditions
         {
             Impact = found.Condition.Rule.ImpactOn(topology.Owners.Contains(server.Id)),
             Kind = found.Condition.Rule.Kind,
+            IsLocal = found.Condition.Title == ErrorsTitle && server.Now?.Errors.Has(RecentErrors.FieldOf("CLUSTERDOWN")) != true,
         });
 
     public static Finding FindingOf((ServerCondition Condition, string Detail) found) => new(

@@ -84,6 +84,23 @@ public sealed class ScenarioTests
         Assert.Contains("Memory full", scene.Health.Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(ServerKinds.Nodes, "MISCONF", true)]
+    [InlineData(ServerKinds.Nodes, "CLUSTERDOWN", false)]
+    [InlineData(ServerKinds.Valkey, "NOREPLICAS", true)]
+    [InlineData(ServerKinds.Valkey, "CLUSTERDOWN", false)]
+    internal async Task The_code_of_an_error_says_whether_another_shard_can_have_caused_it(ServerKinds engine, string code, bool isLocal)
+    {
+        using var scene = new ConditionScene(engine);
+        await scene.PollAsync();
+        scene.First = new() { Error = code };
+        await scene.PollAsync();
+        await scene.PollAsync();
+
+        var problems = scene.World.Fleet.State.Nodes.SelectMany(node => node.Problems);
+        Assert.Equal(isLocal, problems.Single(problem => problem.Kind == "client-errors").IsLocal);
+    }
+
     [Fact]
     public async Task The_refusals_of_one_election_raise_nothing()
     {

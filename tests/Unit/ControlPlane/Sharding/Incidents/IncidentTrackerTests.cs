@@ -318,6 +318,21 @@ public sealed class IncidentTrackerTests
         Assert.Equal([("client-errors", 1), ("server-down", 3)], incidents.Select(incident => (incident.Kind, incident.Conditions.Count)));
     }
 
+    [Theory]
+    [InlineData("a", false, 1)]
+    [InlineData("a", true, 2)]
+    [InlineData("b-replica", true, 1)]
+    public void A_failed_primary_explains_local_errors_only_in_its_own_shard(string server, bool isLocal, int incidents)
+    {
+        string[] servers = ["a", "b", "b-replica"];
+        seen = seen with { Shards = servers.ToLookup(name => name, name => new ShardId(name[0])) };
+        var outage = Down("b") with { Impact = Impact.Outage };
+        Run(60, outage);
+        Run(60, outage, ConditionTable.ClientErrors.On(server, "Clients get errors", "") with { IsLocal = isLocal });
+
+        Assert.Equal(incidents, tracker.Incidents.Count());
+    }
+
     [Fact]
     public void A_repeated_flush_does_not_grow_its_incident_without_bound()
     {
