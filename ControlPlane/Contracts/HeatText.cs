@@ -130,7 +130,22 @@ internal static class HeatText
         var share = cause.Share is null ? "" : $", with {Share(cause)} of the server's CPU";
         var change = server.Change is null ? "" : $" What changed: {server.Change}.";
         var remedy = withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {Remedy(cause)}" : "";
-        return $" Main cause: {cause.Summary}{share}.{change}{remedy}";
+        return $" Main cause: {cause.Summary}{share}{Similar(cause, server.Causes)}.{change}{remedy}";
+    }
+
+    // Alone, the first of several equal keys would seem to be the whole cause.
+    private static string Similar(HeatCause first, IReadOnlyList<HeatCause> causes)
+    {
+        var similar = causes.Skip(1)
+            .Where(other => other.Kind == first.Kind && other.Slot is not null && 2 * other.Share >= first.Share)
+            .Where(other => first.Since is null || first.RoseWith(other)).ToList();
+        if (similar.Count == 0)
+        {
+            return "";
+        }
+
+        var noun = (first.Kind == CauseKind.Tenant ? "slot" : "key") + (similar.Count > 1 ? "s" : "");
+        return $", and {Show.Word(similar.Count)} similar {noun} with about {Words.Percent(similar.Sum(other => other.Share ?? 0))}";
     }
 
     /// <summary>"CPU 100 millicores (stated), memory 4 GB (maxmemory), network 1.3 GB/s (assumed)".</summary>

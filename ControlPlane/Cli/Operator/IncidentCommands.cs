@@ -95,7 +95,7 @@ internal static class IncidentCommands
             ("Began", incident.Since), ("Ended", incident.ResolvedAt), ("Detail", incident.Detail),
             .. incident.Conditions.Where(_ => incident.Conditions.Count > 1).Select(condition =>
                 ("Condition", new Cell($"{(Cell)condition.Since} {condition.Title}{(condition.EndedAt is null ? "" : " (ended)")}"))),
-            .. report.Rises.Select(rise => ("Rose", new Cell($"{rise.Summary} at {(Cell)rise.PeakAt}"))),
+            .. report.Rises.Select(rise => ("Rose", new Cell($"{rise.Summary}, with its peak at {(Cell)rise.PeakAt}"))),
             .. report.Causes.Select(cause => ("Cause", new Cell(cause))),
             .. report.Actions.Select(action => ("Done", new Cell($"{(Cell)action.At} {action.Title}"))),
             ("Result", report.Result),

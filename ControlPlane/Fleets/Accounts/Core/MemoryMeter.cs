@@ -78,9 +78,13 @@ internal sealed class MemoryMeter
             || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork)
             || (isUsedNearer && server.CountsOnlyData && part.Kind == MemoryKind.Other);
 
+        // Large data is normal and large buffers are not, so those outrank a smaller part that grows.
+        bool IsBloated(MemoryCause part) => part.Kind == MemoryKind.ClientBuffers && 4 * part.Bytes >= (maxMemory ?? server.ResidentLimit);
+
         var isCalm = 2 * now.Used < (maxMemory ?? server.ResidentLimit) && !(2 * now.Resident > server.ResidentLimit);
         var ranked = parts.Select(part => part with { Harmless = isCalm && part is { BytesPerSecond: null, Kind: not MemoryKind.BigKey } })
-            .OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
+            .OrderBy(ComesLast).ThenByDescending(IsBloated).ThenByDescending(part => part.BytesPerSecond)
+            .ThenByDescending(part => part.Bytes);
         TimeSpan? Left(long? limit, Func<Reading, double> size) => windows.Min(window => TrendOf(window, size)?.Until(limit - size(now)));
         TimeSpan?[] left = [Left(maxMemory, reading => reading.Used), Left(server.ResidentLimit, reading => reading.Resident)];
         return new MemoryExplanation(now.Used, Known(now.Resident), maxMemory, server.Stated, [.. ranked])

@@ -55,8 +55,8 @@ internal sealed class LoadConditions(
             if (episode.Load >= PlanLimits.Full && episodes.Episodes.FirstOrDefault(other => Precedes(other, episode)) is { } earlier)
             {
                 var moving = Of(ConditionTable.Saturated, "Saturation keeps moving") with { Subject = "" };
-                var began = $"It reached {name} at {Words.Time(episode.BeganAt, board.MadeAt)} UTC, after {earlier.Subject}.";
-                yield return moving with { Evidence = began, Progress = IncidentText.Join($"It is now on {name}.", moving.Progress) };
+                var path = $"It reached {name} after {earlier.Subject}.";
+                yield return moving with { Evidence = path, Progress = IncidentText.Join($"It is now on {name}.", moving.Progress) };
             }
 
             if (isClusterFull || episode.Load > Far * board.ComfortZone)

@@ -50,6 +50,16 @@ public sealed class MemoryMeterTests
         Assert.Equal(100 + (105 / 0.4), (memory.FullAt!.Value - DateTimeOffset.UnixEpoch).TotalSeconds, 1.0);
     }
 
+    [Theory]
+    [InlineData(40, "Prefix")]
+    [InlineData(60, "ClientBuffers")]
+    public void Buffers_outrank_a_growing_prefix_once_they_hold_a_quarter_of_the_limit(long buffers, string first)
+    {
+        var memory = Enumerable.Range(0, 21).Select(poll => Poll(jobs: 2 * poll, buffers)).ToList()[^1];
+
+        Assert.Equal(first, $"{memory.Causes[0].Kind}");
+    }
+
     [Fact]
     public void A_growing_prefix_stays_first_when_one_sample_misses_much_of_it()
     {

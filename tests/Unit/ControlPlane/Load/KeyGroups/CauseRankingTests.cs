@@ -122,6 +122,23 @@ public sealed class CauseRankingTests
             HeatText.MainCause(new ServerExplanation("a:1", 1, new(100, 0, 0, 0), ranked, []), withRemedy: true));
     }
 
+    [Theory]
+    [InlineData(0.04, 0.04, "")]
+    [InlineData(0.08, 0.04, ", and one similar slot with about 8 %")]
+    [InlineData(0.09, 0.08, ", and two similar slots with about 17 %")]
+    public void The_main_cause_counts_the_slots_that_are_about_as_busy(double second, double third, string similar)
+    {
+        HeatCause[] causes =
+        [
+            Cause(CauseKind.Tenant, 0.1, 0.1, 1), Cause(CauseKind.Tenant, second, second, 2), Cause(CauseKind.Tenant, third, third, 3),
+            Cause(CauseKind.Spread, 0.5, 0.5),
+        ];
+
+        Assert.Equal(
+            $" Main cause: the keys in slot 1, with about 10 % of the server's CPU{similar}.",
+            HeatText.MainCause(new ServerExplanation("a:1", 1, new(100, 0, 0, 0), causes, []), withRemedy: false));
+    }
+
     [Fact]
     public void Doubled_traffic_is_the_cause_on_a_node_that_mostly_follows()
     {
