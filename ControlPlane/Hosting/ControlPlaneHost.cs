@@ -240,7 +240,16 @@ internal static class ControlPlaneHost
         app.MapApi();
         app.MapMonitoring();
         app.MapJobs();
+        CompileRoutesOnce(app);
         app.MapDashboard();
+    }
+
+    // Authorization, routing and each error page read the endpoints, and ASP.NET Core compiles the handlers again for every reader.
+    private static void CompileRoutesOnce(IEndpointRouteBuilder routes)
+    {
+        var cached = new CompositeEndpointDataSource([.. routes.DataSources]);
+        routes.DataSources.Clear();
+        routes.DataSources.Add(cached);
     }
 
     /// <summary>A person's browser asks for a page, not a program for an answer.</summary>

@@ -34,6 +34,18 @@ public sealed class EndpointTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    public async Task The_handlers_are_compiled_once_for_all_readers_of_the_endpoints()
+    {
+        using var database = new TestDatabase();
+        await using var app = Host(database);
+        RouteEndpoint Read() => ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
+            .First(endpoint => endpoint.RoutePattern.RawText == "/api/v1/cluster");
+
+        Assert.Same(Read(), Read());
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Every_endpoint_is_open_to_exactly_the_roles_of_a_table()
     {
         using var database = new TestDatabase();
