@@ -56,8 +56,8 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList
 
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
 
-    /// <summary>The remedies that did not last, anywhere in the cluster, and that raise the price of relieving this episode.</summary>
-    public IEnumerable<Remedy> Against(Episode episode) => Remedies.Where(remedy => remedy.Surcharge > 0 && !remedy.IsOutlivedBy(episode));
+    /// <summary>The remedies, anywhere in the cluster, that raise the price of relieving this episode.</summary>
+    public IEnumerable<Remedy> Against(Episode episode) => Remedies.Where(remedy => remedy.CountsAgainst(episode));
 
     public double SurchargeOn(Episode episode) =>
         Against(episode).Sum(remedy => remedy.Surcharge) * Math.Max(1, Against(episode).Count(r => r.State == RemedyState.Lapsed));

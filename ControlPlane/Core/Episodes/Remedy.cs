@@ -58,8 +58,8 @@ internal sealed record Remedy(
     /// <summary>The time without an overload in the cluster since it lapsed.</summary>
     public double CalmSeconds { get; init; }
 
-    internal double Surcharge => State is RemedyState.Unproven or RemedyState.Lapsed
-        ? MaxSurcharge * Weight * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds)) : 0;
+    internal double Surcharge => State is RemedyState.Paying or RemedyState.Lasted
+        ? 0 : MaxSurcharge * Weight * Shortfall * Math.Max(0, 1 - (CalmSeconds / ForgivenSeconds));
 
     // A cheap plan for a mild overload was a small mistake, and must not delay the relief of a saturated node.
     private double Weight => Episode.IsSevere(Before) ? 1 : Math.Min(1, Price / (4 * SlowSeconds.PerPlan));
@@ -68,9 +68,13 @@ internal sealed record Remedy(
     private double Shortfall =>
         Math.Min(Math.Pow(Math.Max(0, 1 - (Saved / (SlowSeconds.PerPlan + Price))), 2), 1 - (WorkedSeconds / LastedSeconds));
 
-    /// <summary>A severe overload that has stayed clearly longer than the one that went away is not the same passing load.</summary>
-    public bool IsOutlivedBy(Episode episode) => State == RemedyState.Lapsed
-        && episode.SevereSeconds > Math.Max(LoadWindow.DefaultLasting.TotalSeconds, (1 + PlanLimits.Far) * LoadSeconds);
+    /// <summary>One that runs holds back only its own nodes. Severe load that outlasts a lapsed one's is not the same load.</summary>
+    public bool CountsAgainst(Episode episode) => Surcharge > 0 && State switch
+    {
+        RemedyState.Running => Nodes.Contains(episode.Subject),
+        RemedyState.Lapsed => episode.SevereSeconds <= Math.Max(LoadWindow.DefaultLasting.TotalSeconds, (1 + PlanLimits.Far) * LoadSeconds),
+        _ => true,
+    };
 
     public Remedy After(ClusterLoad load, double seconds, bool isCalm)
     {

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Load.History;
@@ -144,7 +145,8 @@ internal sealed class PlanMaker(
 
     // That wait can take minutes, in which the newest run must not deny the overload. Storing a run would expire a waiting plan.
     private static bool IsBackingOff(PlanFacts facts) =>
-        facts.Episodes.Remedies.Any(remedy => remedy.Surcharge > 0) && facts.Open.All(open => open.State != PlanState.Proposed);
+        facts.Episodes.Remedies.Any(remedy => remedy is { Surcharge: > 0, State: not RemedyState.Running })
+        && facts.Open.All(open => open.State != PlanState.Proposed);
 
     private async Task<Outcome> StoreAsync(PlanDecision decision, PlanFacts facts, Actor by, string? refreshes, CancellationToken cancellation)
     {

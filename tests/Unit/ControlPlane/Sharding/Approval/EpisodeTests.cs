@@ -95,6 +95,16 @@ public sealed class EpisodeTests
         Assert.Equal(surcharge, log.SurchargeOn(Young with { Load = load, Seconds = age, Harm = harm, Rate = 4 }));
     }
 
+    [Theory]
+    [InlineData("n1", 300)]
+    [InlineData("n3", 0)]
+    public void A_remedy_that_has_not_been_measured_yet_holds_back_the_next_plan_of_its_own_nodes(string node, double surcharge)
+    {
+        var log = EpisodeLog.Empty with { Remedies = [new Remedy("abcd", default, 20, ["n1", "n2"], Undo(), 1, 400)] };
+
+        Assert.Equal(surcharge, log.SurchargeOn(Young with { Subject = node }));
+    }
+
     [Fact]
     public async Task Episodes_and_remedies_survive_a_restart()
     {
