@@ -71,8 +71,7 @@ internal static class EpisodeTracker
         episode = episode with { Load = reading.Load, Rate = 0, Seconds = Math.Max(0, episode.Seconds - seconds), CalmSeconds = calm };
 
         // The next rise may have another cause.
-        episode = episode with { Harm = episode.Harm * Math.Exp(-2 * seconds / CalmSeconds) };
-        return calm >= CalmSeconds ? episode with { EndedAt = now } : episode;
+        return episode with { Harm = episode.Harm * Math.Exp(-2 * seconds / CalmSeconds), EndedAt = calm >= CalmSeconds ? now : null };
     }
 
     private static Episode Begin(Reading reading, ClusterLoad load, DateTimeOffset now)

@@ -83,10 +83,9 @@ internal sealed record Remedy(
             return this with { CalmSeconds = Math.Min(ForgivenSeconds, CalmSeconds + seconds) };
         }
 
+        static double Mean(MemberLoad node) => ClusterLoad.Ratio(node.Use?.CpuMillicores ?? 0, node.Member.Capacity.CpuMillicores);
         var highest = load.Members.Zip(load.Latest()).Where(node => Nodes.Contains(node.First.Member.Name))
-            .Select(node =>
-                Math.Max(node.Second, ClusterLoad.Ratio(node.First.Use?.CpuMillicores ?? 0, node.First.Member.Capacity.CpuMillicores)))
-            .Aggregate(0.0, Math.Max);
+            .Select(node => Math.Max(node.Second, Mean(node.First))).Aggregate(0.0, Math.Max);
         if (double.IsNaN(highest) || State is RemedyState.Lasted or RemedyState.Lapsed)
         {
             return this;
