@@ -12,7 +12,8 @@ internal static class PromiseText
         PromiseVerdict.Kept => "The plan kept its promise.",
         PromiseVerdict.Missed => $"{Misses(promise)} {Consequence(promise)}",
         PromiseVerdict.Unknown when promise.Nodes.FirstOrDefault(node => node.IsOverloaded) is { } hot =>
-            $"{hot.Name} was still overloaded, at {Words.Percent(hot.Measured)} of its CPU. The plan was not enough for the demand.",
+            $"{hot.Name} was overloaded after the plan, at {Words.Percent(hot.Measured)} of its CPU. "
+            + "Its demand was higher than the plan allowed for, or other load has come since.",
         PromiseVerdict.Unknown when promise.Nodes.Count > 0 =>
             "A node ended above its promise, and the estimate of its demand is too implausible to say why.",
         PromiseVerdict.Unknown =>
@@ -22,7 +23,7 @@ internal static class PromiseText
 
     public static string Expected(NodePromise node) => node.IsImplausible ? "unknown" : Show.Percent(node.Expected);
 
-    public static string Result(NodePromise node) => node is { Miss: null, IsOverloaded: true } ? "still overloaded" : Of(node.Miss);
+    public static string Result(NodePromise node) => node is { Miss: null, IsOverloaded: true } ? "overloaded" : Of(node.Miss);
 
     public static string Of(PromiseMiss? miss) => miss switch
     {
