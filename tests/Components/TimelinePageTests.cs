@@ -14,7 +14,7 @@ public sealed class TimelinePageTests : ConsoleContext
     {
         var page = Open("timeline?incident=1", "viewer");
 
-        Assert.Matches(@"CPU of n1 rose from 40\s% to 102\s% at 03:10", page.Find("#rose").TextContent);
+        Assert.Matches(@"CPU of n1 rose from 40\s% to 102\s%, with its peak at 03:10", page.Find("#rose").TextContent);
         Assert.Contains("<b id=forged>post</b>", page.Find("#why").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll("#forged, #incident button"));
         Assert.Equal(["gap", "incident 1", "restart"], page.FindAll("#happened .chip").Select(chip => chip.TextContent));

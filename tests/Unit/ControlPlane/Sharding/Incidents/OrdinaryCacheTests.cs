@@ -192,7 +192,7 @@ public sealed class OrdinaryCacheTests
         Assert.Equal(1, incident.Revision);
         Assert.Equal("Saturation keeps moving", incident.Title);
         Assert.Contains("It is now on 127.0.0.1:7003.", incident.Detail, StringComparison.Ordinal);
-        Assert.Matches(@"UTC, after 127\.0\.0\.1:700[12]", incident.Detail);
+        Assert.Matches(@"reached \S+ after 127\.0\.0\.1:700[12]", incident.Detail);
     }
 
     [Fact]
