@@ -46,7 +46,7 @@ internal static class ApiRegistration
         // Of this hub alone: the console's circuits send more, and one that sends too much is closed.
         services.AddSignalR().AddHubOptions<ClusterHub>(hub => hub.MaximumReceiveMessageSize = 4096).AddJsonProtocol(json => ApiJson.Configure(json.PayloadSerializerOptions));
         services.AddOptions<JsonHubProtocolOptions>().Configure<IClusterQueries>((json, queries) => NullUnknownFields(json.PayloadSerializerOptions, queries));
-        return services.AddCallerLimits(options).AddOpenApiDocument();
+        return services.AddSingleton(_ => new CallerLimits(options)).AddOpenApiDocument();
     }
 
     private static void NullUnknownFields(JsonSerializerOptions json, IClusterQueries queries) =>

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Configuration;
 using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Security;
@@ -234,7 +235,7 @@ internal static class ControlPlaneHost
         app.UseIntakeBodies(intake);
         app.UseAuthentication();
         app.UseAuthorization();
-        app.UseRateLimiter();
+        app.UseMiddleware<CallerLimits>();
         app.MapIntake();
         app.MapSecurity();
         app.MapApi();

@@ -2,17 +2,16 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
-using Microsoft.AspNetCore.RateLimiting;
-using Microsoft.Extensions.Options;
 using Microsoft.IdentityModel.Tokens;
 using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Security.SingleSignOn;
 
 /// <summary>The console's steps of a single sign-on, in the order in which they run. One instance serves one request.</summary>
 internal sealed partial class SignInFlow(
-    OidcOptions options, ProviderAccounts accounts, IOptions<RateLimiterOptions> limits, ILogger<SignInFlow> log)
+    OidcOptions options, ProviderAccounts accounts, CallerLimits limits, ILogger<SignInFlow> log)
 {
     private const int MaxReturnLength = 2000;
 
@@ -66,12 +65,9 @@ internal sealed partial class SignInFlow(
     /// <summary>The handler runs before the rate limiter's middleware, and each callback makes requests to the provider.</summary>
     public async Task LimitRateAsync(MessageReceivedContext context)
     {
-        using var lease = limits.Value.GlobalLimiter!.AttemptAcquire(context.HttpContext);
-        if (!lease.IsAcquired)
+        if (!await limits.TryAdmitAsync(context.HttpContext))
         {
             context.HandleResponse();
-            await limits.Value.OnRejected!(
-                new OnRejectedContext { HttpContext = context.HttpContext, Lease = lease }, context.HttpContext.RequestAborted);
         }
     }
 

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
@@ -117,7 +118,7 @@ public sealed class ApiServer : IAsyncLifetime
         app.UseRouting();
         app.UseAuthentication();
         app.UseAuthorization();
-        app.UseRateLimiter();
+        app.UseMiddleware<CallerLimits>();
         app.MapSecurity();
         app.MapApi();
         HeatmapEndpoint.Map(app);

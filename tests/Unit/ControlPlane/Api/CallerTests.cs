@@ -1,4 +1,6 @@
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Api;
 
@@ -18,5 +20,14 @@ public sealed class CallerTests
 
         Assert.Equal((429, "rate"), (answer.Status, answer.Code));
         Assert.Equal("1", answer.Header("Retry-After"));
+        Assert.Equal(200, (await server.SendAsync("GET", "/api/v1/halt", Roles.Viewer)).Status);
+
+        using var patience = new CancellationTokenSource(Patience.Limit);
+        while (answer.Status == 429 && !patience.IsCancellationRequested)
+        {
+            answer = await server.SendAsync("GET", "/api/v1/halt");
+        }
+
+        Assert.Equal(200, answer.Status);
     }
 }
