@@ -28,6 +28,8 @@ internal static class PlanText
         ? $"No hot spot needs a plan. Low-priority plan {plan[..4]} is still awaiting approval."
         : $"Plan {plan[..4]} is still awaiting approval, and a new plan would not be clearly better.";
 
+    public static string Observing(string node) => $"Node {node} is overloaded. The planner is waiting for further measurements.";
+
     /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
     /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
     /// <param name="countsOpenMoves">The planner took moves as done whose overload other pages still show.</param>

@@ -143,10 +143,12 @@ internal sealed class PlanMaker(
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }
 
-    // That wait can take minutes, in which the newest run must not deny the overload. Storing a run would expire a waiting plan.
-    private static bool IsBackingOff(PlanFacts facts) =>
-        facts.Episodes.Remedies.Any(remedy => remedy is { Surcharge: > 0, State: not RemedyState.Running })
-        && facts.Open.All(open => open.State != PlanState.Proposed);
+    // The planner waits, and leaves out keyless load, for up to minutes. The newest run must not deny the overload meanwhile.
+    // Storing a run would expire a proposed plan.
+    private static Episode? UnansweredOverload(PlanFacts facts) =>
+        facts.Occasion == PlanOccasion.Due && facts.Open.All(open => open.State == PlanState.Scheduled)
+            ? facts.Episodes.Open.Where(episode => episode is { IsOver: true, WasFelt: true }).MaxBy(episode => episode.Load)
+            : null;
 
     private async Task<Outcome> StoreAsync(PlanDecision decision, PlanFacts facts, Actor by, string? refreshes, CancellationToken cancellation)
     {
@@ -165,11 +167,15 @@ internal sealed class PlanMaker(
                 return new Outcome(null, plan.Reason, plan.Hash);
             case PlanDecision.Keep { Plan: var kept }:
                 return new Outcome(null, PlanText.StillWaiting(kept.Id, kept.IsLowPriority), kept.Id);
-            case PlanDecision.Wait { Result.NoPlan: NoPlan.Unpaid } when IsBackingOff(facts):
+            case PlanDecision.Wait or PlanDecision.Rest { Result.NoPlan: NoPlan.NoOverload } when UnansweredOverload(facts) is { } episode:
+                return await NothingToDoAsync(result.NoPlan == NoPlan.Unpaid ? result.Reason : PlanText.Observing(episode.Subject));
             case PlanDecision.Rest:
-                return new Outcome(null, result.Reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation));
+                return await NothingToDoAsync(result.Reason);
             default:
                 return new Outcome(null, result.Reason);
         }
+
+        async Task<Outcome> NothingToDoAsync(string reason) =>
+            new(null, reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, reason, findings, by.Name, cancellation));
     }
 }

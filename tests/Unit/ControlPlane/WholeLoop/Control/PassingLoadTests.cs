@@ -65,6 +65,33 @@ public sealed class PassingLoadTests
         folder.Delete(recursive: true);
     }
 
+    [Theory]
+    [InlineData(RiseOn.NoKey, 1.3)]
+    [InlineData(RiseOn.Key, 2.5)]
+    [InlineData(RiseOn.Cluster, 1.2)]
+    internal async Task The_newest_run_never_denies_a_saturation(RiseOn on, double height)
+    {
+        var folder = Directory.CreateTempSubdirectory("shardconsole-control-");
+        await using (var run = new ProductRun(new(1, Cluster(1), Foresight.NoHistory, [new(on, height, 200, 1)]), folder.FullName))
+        {
+            await run.PrepareAsync();
+
+            var reasons = new List<string>();
+            await run.PlayAsync(async () =>
+            {
+                if (run.World.Second is >= 20 and <= 200)
+                {
+                    reasons.Add((await run.Plane.Get<IPlanDesk>().ListAsync(default))[0].Reason);
+                }
+            });
+
+            Assert.NotEmpty(reasons);
+            Assert.All(reasons, reason => Assert.DoesNotMatch("^No (overload|limit) is", reason));
+        }
+
+        folder.Delete(recursive: true);
+    }
+
     private static DrawnCluster Cluster(int seed)
     {
         var drawn = new DrawnCluster(seed % 2);
