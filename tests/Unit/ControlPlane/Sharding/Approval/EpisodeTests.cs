@@ -64,14 +64,26 @@ public sealed class EpisodeTests
     }
 
     [Theory]
-    [InlineData(5, 1, 600, true)]
-    [InlineData(25, 1, 600, false)]
-    [InlineData(5, 4, 600, false)]
-    [InlineData(3, 4, 920, true)] // Requests still queue.
-    public void A_remedy_that_has_saved_its_price_is_not_held_against_the_next(int seconds, double queueing, double source, bool isRaised)
+    [InlineData(880, 4)]
+    [InlineData(920, 1)]
+    public void A_remedy_saves_the_harm_of_queueing_only_once_no_node_is_full(double source, double factor)
+    {
+        var remedy = new Remedy("abcd", ClusterCase.Now, 4, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400);
+        var load = Overloads.LoadOf(new ClusterCase().Loaded(source, 400).Board());
+
+        var (plain, queueing) = (remedy.After(load, 1, isCalm: false), (remedy with { Queueing = 4 }).After(load, 1, isCalm: false));
+
+        Assert.Equal(factor, queueing.Saved / plain.Saved, 1e-9);
+    }
+
+    [Theory]
+    [InlineData(5, 1, true)]
+    [InlineData(25, 1, false)]
+    [InlineData(5, 4, false)]
+    public void A_remedy_that_has_saved_its_price_is_not_held_against_the_next(int seconds, double queueing, bool isRaised)
     {
         var remedy = new Remedy("abcd", ClusterCase.Now, 4, ["n1", "n2"], Undo(), Before: 1, MovedMillicores: 400) { Queueing = queueing };
-        var working = Overloads.Of(new ClusterCase().Loaded(source, source - 200).Board(), seconds, Hot with { Remedies = [remedy] });
+        var working = Overloads.Of(new ClusterCase().Loaded(600, 400).Board(), seconds, Hot with { Remedies = [remedy] });
 
         var cooled = Overloads.Of(new ClusterCase().Loaded(600, 10).Board(), 5, working);
 
