@@ -96,12 +96,15 @@ internal static class ServerConditions
         {
             Impact = found.Condition.Rule.ImpactOn(topology.Owners.Contains(server.Id)),
             Kind = found.Condition.Rule.Kind,
-            IsLocal = found.Condition.Title == ErrorsTitle && server.Now?.Errors.Has(RecentErrors.FieldOf("CLUSTERDOWN")) != true,
+            IsLocal = IsOfErrors(found.Condition.Rule) && server.Now?.Errors.Has(RecentErrors.FieldOf("CLUSTERDOWN")) != true,
         });
 
     public static Finding FindingOf((ServerCondition Condition, string Detail) found) => new(
         found.Condition.Rule.Harm == ClientHarm.None ? FindingLevel.Note : FindingLevel.Clients,
         $"{found.Condition.Title}. {found.Detail}");
+
+    private static bool IsOfErrors(ConditionRule rule) =>
+        rule == ConditionTable.MemoryErrors || rule == ConditionTable.ClientErrors || rule == ConditionTable.ReplicaErrors;
 
     private static string? Refuses(Server server, PollError refusal) =>
         (server.Now?.PollError ?? server.PollError) == refusal ? refusal.Explain() ?? server.Error : null;
