@@ -26,7 +26,7 @@ internal sealed class BandCoverage(int g)
     /// <summary>Adds a segment.</summary>
     public void Add(SeriesState state)
     {
-        var errors = NewestFirst(state, g);
+        var errors = NewestFirst(state, g, stackalloc uint[state.Cadence.ResidualKept[g]]);
         if (errors.Length < FewErrors)
         {
             return;
@@ -34,30 +34,31 @@ internal sealed class BandCoverage(int g)
 
         var half = errors.Length / 2;
         var older = errors[half..];
-        older.Sort();
+        Ranks.Sort(older, stackalloc uint[older.Length]);
         asked += half;
         for (var b = 0; b < caught.Length; b++)
         {
             var cut = (int)(older.Length * (1 - Promised[b]) / 2);
-            var (low, high) = (older[cut], older[^(cut + 1)]);
-            foreach (var error in errors[..half])
+            var (low, high) = (Ranks.ValueOf(older[cut]), Ranks.ValueOf(older[^(cut + 1)]));
+            foreach (var item in errors[..half])
             {
-                caught[b] += error >= low && error <= high ? 1 : 0;
+                var error = Ranks.ValueOf(item);
+                caught[b] += error >= low & error <= high ? 1 : 0;
             }
         }
     }
 
-    private static Span<float> NewestFirst(SeriesState state, int g)
+    private static Span<uint> NewestFirst(SeriesState state, int g, Span<uint> errors)
     {
         var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
         var ring = state.Residuals.AsSpan(state.Cadence.ResidualAt[g], kept);
-        var (errors, count, newest) = (new float[kept], 0, (state.First + state.Length - 1) / every);
-        for (var slot = newest; slot >= 0 && slot > newest - kept; slot--)
+        var (count, newest) = (0, (state.First + state.Length - 1) / every);
+        for (int age = 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, slot = (slot == 0 ? kept : slot) - 1)
         {
-            errors[count] = (float)ring[(int)(slot % kept)];
-            count += float.IsNaN(errors[count]) ? 0 : 1;
+            errors[count] = Ranks.Item(ring[slot], 0);
+            count += Half.IsNaN(ring[slot]) ? 0 : 1;
         }
 
-        return errors.AsSpan(0, count);
+        return errors[..count];
     }
 }

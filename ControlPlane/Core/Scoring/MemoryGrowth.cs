@@ -40,9 +40,8 @@ internal sealed class MemoryGrowth
         var (rates, reach) = (new double[owned.Map.SegmentCount], TimeSpan.Zero);
         foreach (var shard in owned.Map.Shards)
         {
-            int[] segments = [.. owned.Of(shard.Id).Where(s => Array.TrueForAll(samples, sample => IsKnown(sample, s)))];
+            var segments = samples.Aggregate(owned.Of(shard.Id), (known, sample) => Array.FindAll(known, s => IsKnown(sample, s)));
             double Gain(SizeSample from, SizeSample to) => segments.Sum(s => (double)to.Bytes[s] - from.Bytes[s]);
-
 
             // A size that is no larger than a day ago is rising in a daily cycle.
             var isCycle = Array.TrueForAll(segments, s => IsKnown(dayAgo, s)) && Gain(dayAgo, now) < Gain(first, now) / 2;

@@ -9,12 +9,12 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <param name="Outlook">The demand per segment and step that the scores are sums of.</param>
 /// <param name="ThresholdMillicores">Sharding threshold in force.</param>
 /// <param name="ComfortZone">Comfort zone in force, ratio.</param>
-/// <param name="Segments">One per segment, in the order of the segments.</param>
+/// <param name="SegmentScores">In the order of the segments. Only plans and pages need them.</param>
 /// <param name="Shards">Ascending by id.</param>
 /// <param name="Nodes">In the order of <paramref name="Members"/>.</param>
 internal sealed record ScoreBoard(
     DateTimeOffset MadeAt, ShardMap Map, IReadOnlyList<MemberLoad> Members, Outlook Outlook, double ThresholdMillicores, double ComfortZone,
-    IReadOnlyList<SegmentScore> Segments, IReadOnlyList<ShardScore> Shards, IReadOnlyList<NodeScore> Nodes)
+    Lazy<SegmentScore[]> SegmentScores, IReadOnlyList<ShardScore> Shards, IReadOnlyList<NodeScore> Nodes)
 {
     /// <summary>When the forecast was made that the scores rest on, model time; null where they rest on measured load (<see cref="Reactive"/>).</summary>
     public DateTimeOffset? ForecastAt { get; init; }
@@ -23,6 +23,8 @@ internal sealed record ScoreBoard(
     public double Quantile { get; init; } = 0.9;
 
     public LoadField Field => Outlook.Field;
+
+    public IReadOnlyList<SegmentScore> Segments => SegmentScores.Value;
 
     /// <summary>Why the scores rest on a <see cref="ReactiveEstimate"/>; null if they rest on a forecast.</summary>
     public ForecastGap? Reactive => Outlook.Gap;

@@ -37,9 +37,8 @@ internal static class Scorer
     /// <summary>The first step with the highest score.</summary>
     public static int PeakStep(LoadSum sum, int steps)
     {
-        var scores = sum.Scores().AsSpan(0, steps);
-        var peak = 0;
-        for (var step = 1; step < scores.Length; step++)
+        var (scores, peak) = (sum.Scores(), 0);
+        for (var step = 1; step < steps; step++)
         {
             peak = scores[step] > scores[peak] ? step : peak;
         }
@@ -66,7 +65,7 @@ internal static class Scorer
             outlook,
             options.ThresholdMillicores,
             options.ComfortZone,
-            [.. Enumerable.Range(0, input.Map.SegmentCount).Select(segment => ScoreSegment(input, outlook, segment))],
+            new(() => [.. Enumerable.Range(0, input.Map.SegmentCount).Select(segment => ScoreSegment(input, outlook, segment))]),
             [.. input.Map.Shards.Select(shard => ScoreShard(input, options, outlook, shard.Id, owned.Of(shard.Id)))],
             [.. input.Members.Select(m => NodeScoring.Score(input, options, outlook.Field, outlook.Trust, m, hosted[m.Member.Id]))])
         {
@@ -79,14 +78,13 @@ internal static class Scorer
 
     private static SegmentScore ScoreSegment(ScoreInput input, Outlook outlook, int segment)
     {
-        var field = outlook.Field;
-        var lead = LoadSum.Of(field, LoadRole.Lead, [segment]);
-        var peak = PeakStep(lead, field.StepCount);
+        var lead = LoadSum.Of(outlook.Field, LoadRole.Lead, [segment]);
+        var peak = PeakStep(lead, outlook.Field.StepCount);
         return new SegmentScore(
             new SegmentId((ushort)segment),
             segment < input.Measured.Cpu.Length ? input.Measured.Cpu[segment] : double.NaN,
             lead.Score(peak),
-            field.Starts[peak],
+            outlook.Field.Starts[peak],
             Confidence(lead, peak, outlook.Trust[segment]));
     }
 

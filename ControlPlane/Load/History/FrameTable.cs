@@ -16,6 +16,9 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     /// <summary>Row of the settings that holds the sources' version. Persisted.</summary>
     private const string VersionName = "history-sources";
 
+    // Listed, so that the query can use the primary key.
+    private static readonly string AllMetrics = string.Join(", ", Enumerable.Range(1, (int)UnservedCpu.Metric));
+
     /// <summary>Grows with each transaction that changes frames of a source other than the measured one, whichever program makes it. 0 before the first.</summary>
     public long ReadSourcesVersion()
     {
@@ -78,6 +81,30 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
                 Data = reader.GetFieldValue<byte[]>(2),
             });
         }
+    }
+
+    /// <summary>The measured frames of all metrics at one start (Unix seconds).</summary>
+    public async Task<List<(LoadMetric Metric, byte[] Data)>> ReadMeasuredAsync(
+        HistoryTier tier, long start, CancellationToken cancellation)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        await db.Database.OpenConnectionAsync(cancellation);
+        await using var command = db.Database.GetDbConnection().CreateCommand();
+        command.CommandText =
+            $"""
+            SELECT "Metric", "Data" FROM frames
+            WHERE "Tier" = @tier AND "Metric" IN ({AllMetrics}) AND "Start" = @start AND "Source" = {HistoryColumns.Measured}
+            """;
+        Add(command, "@tier", (int)tier);
+        Add(command, "@start", start);
+        var frames = new List<(LoadMetric, byte[])>();
+        await using var reader = await command.ExecuteReaderAsync(cancellation);
+        while (await reader.ReadAsync(cancellation))
+        {
+            frames.Add(((LoadMetric)reader.GetInt32(0), reader.GetFieldValue<byte[]>(1)));
+        }
+
+        return frames;
     }
 
     /// <summary>Start of the oldest frame, Unix seconds; null when there is none.</summary>

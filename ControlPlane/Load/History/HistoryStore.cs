@@ -329,10 +329,9 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
             var kept = new Dictionary<LoadMetric, MetricFrame>();
             try
             {
-                foreach (var metric in Enum.GetValues<LoadMetric>().Append(UnservedCpu.Metric))
+                foreach (var (metric, data) in await table.ReadMeasuredAsync(tier, start, cancellation))
                 {
-                    var rows = await table.ReadAsync(tier, metric, start, start + 1, cancellation);
-                    if (rows.Find(r => r.Source == 0) is { } row && MetricFrame.Decode(row.Data, SegmentCount) is { } frame)
+                    if (MetricFrame.Decode(data, SegmentCount) is { } frame)
                     {
                         kept[metric] = frame;
                     }

@@ -23,6 +23,9 @@ internal sealed class KeyGroupCache
     /// <summary>A sample stands for other slots until its server's data has changed by this share.</summary>
     private const double RecentChange = 0.03;
 
+    /// <summary>A smaller change of a primary's data does not renew <see cref="Stored"/> before it expires.</summary>
+    private const double StoredChange = 0.005, StoredChangeBytes = 128 << 10;
+
     /// <summary>Below this ratio of its node's CPU, a segment's most requested key changes by chance, and is not weighed.</summary>
     private const double WeighedFrom = 0.002;
 
@@ -37,6 +40,7 @@ internal sealed class KeyGroupCache
     private readonly KeptAnswer<List<HotSlot>> hottest;
     private readonly KeptAnswer<ILookup<string, MemoryCause>> stored;
     private readonly Dictionary<NodeId, SlotMeans> primaries = [];
+    private readonly Dictionary<NodeId, (ulong Epoch, long Bytes)> sizes = [];
     private readonly ReportIntervals intervals = new();
     private readonly KeptAnswer<List<KeyCell>> lately;
     private readonly LoadIntake intake;
@@ -47,6 +51,9 @@ internal sealed class KeyGroupCache
 
     /// <summary>Replaced whenever a cell changes.</summary>
     private volatile object version = new();
+
+    /// <summary>Replaced whenever a slot is sampled, or a primary's data changes.</summary>
+    private volatile object dataVersion = new();
 
     public KeyGroupCache(LoadIntake intake, IFleet fleet, IntakeOptions options, TimeProvider time)
     {
@@ -93,8 +100,13 @@ internal sealed class KeyGroupCache
     }
 
     /// <summary>The largest prefixes and keys, by the name of their primary.</summary>
-    public ILookup<string, MemoryCause> Stored() => stored.Get([Snapshot()], () => Snapshot().GroupBy(cell => cell.Node)
-        .SelectMany(node => StoredKeys.Of([.. node]), (node, part) => (node.Key, part)).ToLookup(found => found.Key, found => found.part));
+    public ILookup<string, MemoryCause> Stored()
+    {
+        // A server's logs can name a big key without any sample.
+        var hasLoggedBigKey = fleet.State.Nodes.Any(node => node.Account?.CostlyKeys.Any(key => key.IsBig) == true);
+        return stored.Get([hasLoggedBigKey ? version : dataVersion], () => Snapshot().GroupBy(cell => cell.Node)
+            .SelectMany(node => StoredKeys.Of([.. node]), (node, part) => (node.Key, part)).ToLookup(one => one.Key, one => one.part));
+    }
 
     /// <summary>The same for all replicas of one of our nodes, up to two seconds old.</summary>
     public IReadOnlyList<MemoryCause> StoredOn(NodeId node)
@@ -152,7 +164,7 @@ internal sealed class KeyGroupCache
         {
             var cell = At(number);
             (cell.Stored, cell.SampledAt, cell.SampledKeys, cell.SampledDataset) = (mix, time.GetUtcNow(), keys, dataset);
-            version = new object();
+            version = dataVersion = new object();
         }
     }
 
@@ -209,11 +221,19 @@ internal sealed class KeyGroupCache
             slots.Add((cell, slot));
         }
 
+        var (bytes, before) = (polled.Slots.Sum(slot => slot.Bytes), sizes.GetValueOrDefault(taken.Node));
+        var noise = Math.Max(StoredChangeBytes, StoredChange * before.Bytes);
+        if (before.Epoch != taken.Status.Epoch || Math.Abs(bytes - before.Bytes) > noise)
+        {
+            (sizes[taken.Node], dataVersion) = ((taken.Status.Epoch, bytes), new object());
+        }
+
         primaries.TryAdd(taken.Node, new SlotMeans(options.LiveSeconds));
         primaries[taken.Node].Take(taken, slots, hasCounters: fleet.State.LoadEstimated is null);
         foreach (var gone in primaries.Keys.Where(node => fleet.State.Find(node) is null).ToList())
         {
             primaries.Remove(gone);
+            sizes.Remove(gone);
         }
     }
 

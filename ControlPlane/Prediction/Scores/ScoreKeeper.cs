@@ -86,8 +86,7 @@ internal sealed class ScoreKeeper(
         ObservePace();
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
-        ObservePrices(map);
-        newest = Score(map);
+        newest = InputOf(map) is { } measured ? Score(WithObservedPrices(measured), settings.Now.Scoring) : null;
         var plan = await NewestPlanAsync(cancellation);
         afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
         Refreshed?.Invoke();
@@ -108,12 +107,14 @@ internal sealed class ScoreKeeper(
         recentUntil = until;
     }
 
-    private void ObservePrices(ShardMap map)
+    private ScoreInput WithObservedPrices(ScoreInput input)
     {
-        if (InputOf(map) is { } input && ResourcePrices.Of(input, Placement.Alive(input.Members)) is { } now)
+        if (ResourcePrices.Of(input, Placement.Alive(input.Members)) is { } now)
         {
             prices = prices?.Toward(now, PriceWeight) ?? now;
         }
+
+        return input with { Prices = prices };
     }
 
     /// <summary>
@@ -162,12 +163,11 @@ internal sealed class ScoreKeeper(
         return map;
     }
 
-    private ScoreBoard? Score(ShardMap map, ScoringOptions? limits = null, IReadOnlyList<FleetNode>? nodes = null)
-    {
-        var options = limits ?? settings.Now.Scoring;
-        options = options with { ForecastMaxAgeMinutes = Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes) };
-        return InputOf(map, nodes) is { } input ? Scorer.Run(input, options) : null;
-    }
+    private ScoreBoard? Score(ShardMap map, ScoringOptions? limits = null, IReadOnlyList<FleetNode>? nodes = null) =>
+        InputOf(map, nodes) is { } input ? Score(input, limits ?? settings.Now.Scoring) : null;
+
+    private ScoreBoard Score(ScoreInput input, ScoringOptions options) =>
+        Scorer.Run(input, options with { ForecastMaxAgeMinutes = Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes) });
 
     // After a restart the forecast that was kept serves until the next one is there, here as on the heatmap.
     private ForecastResult? ForecastOf(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
@@ -182,11 +182,12 @@ internal sealed class ScoreKeeper(
         var window = live.Window(clock.CurrentFactor);
         double BaseOf(FleetNode node) => Math.Min(
             Math.Max(live.BaseOf(node.Id), node.Account?.LastingKeyless ?? 0), window?.SustainedKeyless(node.Id) ?? double.MaxValue);
-        var members = (nodes ?? fleet.State.Nodes).Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
+        nodes ??= fleet.State.Nodes;
+        var members = nodes.Zip(nodes.Select(BaseOf), (n, basis) => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
-            BaseMillicores = BaseOf(n),
+            BaseMillicores = basis,
             LatestMillicores = live.LatestOf(n.Id),
-            PassingMillicores = Math.Max(0, (n.Account?.LastingKeyless ?? 0) - BaseOf(n)),
+            PassingMillicores = Math.Max(0, (n.Account?.LastingKeyless ?? 0) - basis),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
@@ -217,12 +218,13 @@ internal sealed class ScoreKeeper(
 
     private async Task<Plan?> NewestPlanAsync(CancellationToken cancellation)
     {
-        byte[] open = [(byte)PlanState.Proposed, (byte)PlanState.Approved, (byte)PlanState.Scheduled, (byte)PlanState.Running];
         await using var db = await databases.CreateDbContextAsync(cancellation);
 
-        // A resize has no moves of its own.
-        var row = await db.Plans.AsNoTracking().Where(p => open.Contains(p.State) && p.Moves.Count > 0).OrderByDescending(p => p.MadeAt)
-            .FirstOrDefaultAsync(cancellation);
+        // A resize has no moves of its own. With a list of states, EF would write the SQL again for each call.
+        var row = await db.Plans.AsNoTracking()
+            .Where(p => p.State == (byte)PlanState.Proposed || p.State == (byte)PlanState.Approved
+                || p.State == (byte)PlanState.Scheduled || p.State == (byte)PlanState.Running)
+            .Where(p => p.Moves.Count > 0).OrderByDescending(p => p.MadeAt).FirstOrDefaultAsync(cancellation);
         return row is null ? null : planOf(row);
     }
 }

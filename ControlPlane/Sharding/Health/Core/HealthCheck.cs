@@ -21,7 +21,7 @@ internal static class HealthCheck
         var up = state.Nodes.Where(n => n.RefusesPolls || (isResponding && n.IsRunning)).ToDictionary(n => n.Id);
         var usable = up.Values.Where(n => !n.Problems.Any(p => p.IsFault)).ToDictionary(n => n.Id);
         var down = state.Nodes.Where(n => !up.ContainsKey(n.Id)).ToList();
-        var owners = state.Map.Owners.ToHashSet();
+        var owners = state.Map.Owners.Distinct().ToHashSet();
         var expectedCopies = can.HasPrimaries ? CopiesBeforeFailover(state, down) : 0;
         var shards = state.Map.Shards
             .Select(s => (s.Id, Status: can.HasPrimaries ? OfPrimary(s, usable, expectedCopies) : OfGroup(s, state, can, usable)))

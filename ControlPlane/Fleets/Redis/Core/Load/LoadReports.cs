@@ -59,12 +59,9 @@ internal static class LoadReports
         var own = uses.Where(u => view.SlotShards[u.Of.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(u.Of.Slot)));
         var slots = own.TakeWhile(_ => isPrimary).Select(u => new SlotLoad(
             u.Of.Slot, u.CpuMicros / milliseconds, u.Of.Keys, hints.BytesOf(u.Of), u.IsMeasured, u.Of.MemoryBytes is not null));
-        var segments = own.GroupBy(u => view.Layout.SegmentOf(u.Of.Slot))
-            .Select(g => isPrimary
-                ? new SegmentLoad(
-                    g.Key, 0, 0, (long)g.Sum(u => u.BytesIn), (long)g.Sum(u => u.BytesOut), (long)g.Sum(u => u.CpuMicros), 0, 0, 0,
-                    g.Sum(u => u.Of.Keys), g.Sum(u => hints.BytesOf(u.Of)))
-                : new SegmentLoad(g.Key, 0, 0, 0, 0, 0, (long)g.Sum(u => u.CpuMicros), 0, 0, -1, -1));
+        var segments = own
+            .AggregateBy(u => view.Layout.SegmentOf(u.Of.Slot), default(SegmentSum), (sum, u) => sum.With(u, hints.BytesOf(u.Of)))
+            .Select(sum => isPrimary ? sum.Value.OfPrimary(sum.Key) : sum.Value.OfReplica(sum.Key));
         return Of(before, server, shard, view, segments, new PolledLoad(0, gaps) { Slots = [.. slots] });
     }
 
@@ -116,5 +113,15 @@ internal static class LoadReports
     private readonly record struct SlotUse(SlotCounters Of, double CpuMicros, double BytesIn, double BytesOut)
     {
         public bool IsMeasured { get; init; }
+    }
+
+    private readonly record struct SegmentSum(double CpuMicros, double BytesIn, double BytesOut, long Keys, long Bytes)
+    {
+        public SegmentSum With(SlotUse slot, long bytes) =>
+            new(CpuMicros + slot.CpuMicros, BytesIn + slot.BytesIn, BytesOut + slot.BytesOut, Keys + slot.Of.Keys, Bytes + bytes);
+
+        public SegmentLoad OfPrimary(SegmentId id) => new(id, 0, 0, (long)BytesIn, (long)BytesOut, (long)CpuMicros, 0, 0, 0, Keys, Bytes);
+
+        public SegmentLoad OfReplica(SegmentId id) => new(id, 0, 0, 0, 0, 0, (long)CpuMicros, 0, 0, -1, -1);
     }
 }

@@ -113,7 +113,7 @@ internal sealed class RoundTripFit
     // If a slot varies against the others only by the counters' timing, the fit favours the best-timed counter, and is sure of it.
     private static bool IsSteady(Matrix<double> rows, int column)
     {
-        var ratios = rows.EnumerateRows().Select(row => row[column] / Math.Max(1, row.Sum() - row[column])).ToList();
+        var ratios = rows.Column(column).Zip(rows.RowSums(), (own, all) => own / Math.Max(1, all - own)).ToList();
         var median = ratios.Median();
         var usual = ratios.OrderBy(ratio => Math.Abs(ratio - median)).Take(Math.Max(1, ratios.Count - Outliers)).ToList();
         return usual.PopulationStandardDeviation() < TimingNoise * usual.Average();
