@@ -29,7 +29,11 @@ internal static class ControlBench
             var seeds = Enumerable.Range(0, given.GetValue(cases)).Where(seed => HalfOf(seed) == (given.GetValue(only) ?? HalfOf(seed)));
             var rows = (given.GetValue(trace) is { } one ? [one] : seeds).Select(seed => new Row(ControlCase.Draw(seed), [])).ToList();
             var runs = new ProductRuns(given.GetValue(cache) ?? Peer.Folder);
-            await Parallel.ForEachAsync(rows, cancellation, async (row, _) =>
+
+            // A run waits for its database and for the compute threads.
+            var parallel =
+                new ParallelOptions { MaxDegreeOfParallelism = 2 * Environment.ProcessorCount, CancellationToken = cancellation };
+            await Parallel.ForEachAsync(rows, parallel, async (row, _) =>
             {
                 row.Scores[Ours] = await runs.RunAsync(row.Case, traces: given.GetValue(trace) is not null);
                 AddOthers(row);
