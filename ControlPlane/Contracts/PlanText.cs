@@ -129,7 +129,8 @@ internal static class PlanText
             return ($"The load of the slots of {server.Node} is unknown: {next}.", problem);
         }
 
-        if (result.Findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
+        // A hot segment follows the overload that it belongs to.
+        if (result.Findings is [_, { Kind: FindingKind.HotSegment } hot, ..])
         {
             var name = Show.Sentence(FindingText.Subject(hot, terms));
             return ($"{name} is too hot, and no move can split it: spread its keys or cache them.", problem);

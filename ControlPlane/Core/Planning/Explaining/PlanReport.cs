@@ -95,13 +95,14 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
 
     private ActionCause CauseOf(Change action, List<Change> actions, PlacementRules rules)
     {
-        // Of a shard and its node that are equally urgent, the node says more.
-        var source = model.SourcesOf(action).Where(subject => subject.IsLimited).DefaultIfEmpty(model.SourcesOf(action).First())
+        // A follower of both shards keeps its load. Of a shard and its node that are equally urgent, the node says more.
+        LoadRole RoleOf(Subject subject) => action.IsTransfer ? LoadRole.Lead : before.RoleOf(subject, action.From);
+        bool IsOffloaded(Subject subject) => RoleOf(subject) == LoadRole.Lead || !model.Holders[action.To].Contains(subject.Owner);
+        var source = model.SourcesOf(action).Where(s => s.IsLimited && IsOffloaded(s)).DefaultIfEmpty(model.SourcesOf(action).First())
             .MaxBy(s => (after.Peak(s, steps) < before.Peak(s, steps), before.Peak(s, steps) / s.Limit, s.IsNode))!;
         var step = before.PeakStep(source, steps);
-        var role = action.IsTransfer ? LoadRole.Lead : after.RoleOf(source, action.From);
         var load = (action.IsTransfer ? after.SegmentsOf(action.Item) : [action.Item])
-            .Sum(segment => source.Field.Means(role, segment)[step]);
+            .Sum(segment => source.Field.Means(RoleOf(source), segment)[step]);
         var leader = action.IsTransfer ? action.To : after.LeaderOf(action.To);
         var target = source.IsNode && leader >= 0
             ? Array.Find(model.Resources[leader], s => s.Resource == source.Resource)!

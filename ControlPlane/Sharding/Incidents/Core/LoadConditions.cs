@@ -52,7 +52,7 @@ internal sealed class LoadConditions(
             }
 
             // An overload that wanders lasts on no server, and so is the cluster's.
-            if (episode.Load >= PlanLimits.Full && episodes.Episodes.FirstOrDefault(other => Precedes(other, episode)) is { } earlier)
+            if (episode.Load >= PlanLimits.Full && episodes.Episodes.FirstOrDefault(HasJustCooled) is { } earlier)
             {
                 var moving = Of(ConditionTable.Saturated, "Saturation keeps moving") with { Subject = "" };
                 var path = $"It reached {name} after {earlier.Subject}.";
@@ -76,8 +76,8 @@ internal sealed class LoadConditions(
         }
     }
 
-    private static bool Precedes(Episode other, Episode episode) =>
-        other is { WasFelt: true, IsOver: false } && !(other.EndedAt < episode.BeganAt);
+    // With the calm minute that ends an episode, this is less than the hold time. So a saturation that stays is not said to move.
+    private bool HasJustCooled(Episode node) => node is { WasFelt: true, IsOver: false } && !(node.EndedAt < board.MadeAt.AddSeconds(-30));
 
     private string ProgressOf(string name, FindingResource resource)
     {

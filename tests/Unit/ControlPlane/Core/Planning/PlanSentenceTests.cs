@@ -35,4 +35,31 @@ public sealed class PlanSentenceTests
 
         Assert.Contains(", and also relieve s-02.", Worded.Run(input, new()).Reason, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_hot_segment_of_another_node_is_not_the_reason_for_having_no_plan()
+    {
+        var input = new ClusterCase { Shards = 4, CpuMillicores = 200 }.With(1, 90).With(3, 90).With(2, 105).Plan();
+
+        Assert.Equal("No move helps n1: add a node.", Worded.Run(input, new()).Headline);
+    }
+
+    [Fact]
+    public void A_move_is_explained_by_a_subject_that_it_offloads()
+    {
+        var moves = 0;
+        for (var seed = 0; seed < 60; seed++)
+        {
+            var random = new Random(seed);
+            var cluster = new ClusterCase { Nodes = 3, Shards = 6, Replication = 3, CpuMillicores = 250 };
+            Enumerable.Range(0, 10).ToList().ForEach(_ => cluster.With(random.Next(1, 7), random.Next(15, 70)));
+
+            var result = Planner.Run(cluster.Plan(), new());
+
+            moves += result.Plan?.Moves.Length ?? 0;
+            Assert.All(result.Plan?.Moves ?? [], move => Assert.True(result.Causes[move.Number - 1].Share > 0, $"seed {seed}"));
+        }
+
+        Assert.True(moves > 0);
+    }
 }

@@ -55,6 +55,7 @@ internal sealed class OrdinaryCache(int seed)
             var state = Poll();
             var board = calm with
             {
+                MadeAt = Now,
                 Members = [.. state.Nodes.Select(node => new MemberLoad(node.Member, node.IsServing, node.Use)
                 {
                     IsPrimary = node.Replicas.Any(FleetNode.Leads),
@@ -62,7 +63,7 @@ internal sealed class OrdinaryCache(int seed)
                     Evicts = node.Evicts,
                 })],
             };
-            episodes = Overloads.Of(board with { MadeAt = Now }, PollSeconds, episodes);
+            episodes = Overloads.Of(board, PollSeconds, episodes);
             (var losses, marks) = DataLoss.Find(marks, state);
             var seen = new Observation(Now, TimeSpan.FromSeconds(PollSeconds),
             [

@@ -196,6 +196,31 @@ public sealed class OrdinaryCacheTests
     }
 
     [Fact]
+    public void Saturation_that_stays_on_its_second_primary_is_not_said_to_keep_moving()
+    {
+        cache.Raise([cache.Servers[0]], 0.53, 20);
+        cache.Raise([cache.Servers[1]], 0.53, 400);
+
+        var incident = Assert.Single(cache.Tracker.Incidents);
+        Assert.Equal(1, incident.Revision);
+        Assert.EndsWith("127.0.0.1:7002 is saturated", incident.Title, StringComparison.Ordinal);
+        Assert.DoesNotContain(incident.Conditions, condition => condition.Subject.Length == 0);
+    }
+
+    [Theory]
+    [InlineData(40)]
+    [InlineData(100)]
+    [InlineData(140)]
+    [InlineData(180)]
+    public void Saturation_that_wanders_at_any_pace_gives_no_false_all_clear(int seconds)
+    {
+        Array.ForEach([0, 1, 2, 0, 1, 2], primary => cache.Raise([cache.Servers[primary]], 0.53, seconds));
+
+        var incident = Assert.Single(cache.Tracker.Incidents);
+        Assert.Equal((null, 0), (incident.ResolvedAt, incident.Reopenings));
+    }
+
+    [Fact]
     public void A_failover_to_an_empty_replica_loses_keys()
     {
         cache.Run(5);
