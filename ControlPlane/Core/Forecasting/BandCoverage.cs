@@ -26,7 +26,7 @@ internal sealed class BandCoverage(int g)
     /// <summary>Adds a segment.</summary>
     public void Add(SeriesState state)
     {
-        var errors = NewestFirst(state, g, stackalloc uint[state.Cadence.ResidualKept[g]]);
+        var errors = ResidualRing.Of(state, g).Items(stackalloc uint[state.Cadence.ResidualKept[g]]);
         if (errors.Length < FewErrors)
         {
             return;
@@ -36,29 +36,16 @@ internal sealed class BandCoverage(int g)
         var older = errors[half..];
         Ranks.Sort(older, stackalloc uint[older.Length]);
         asked += half;
+        Span<float> newer = stackalloc float[half];
+        for (var k = 0; k < half; k++)
+        {
+            newer[k] = Ranks.ValueOf(errors[k]);
+        }
+
         for (var b = 0; b < caught.Length; b++)
         {
             var cut = (int)(older.Length * (1 - Promised[b]) / 2);
-            var (low, high) = (Ranks.ValueOf(older[cut]), Ranks.ValueOf(older[^(cut + 1)]));
-            foreach (var item in errors[..half])
-            {
-                var error = Ranks.ValueOf(item);
-                caught[b] += error >= low & error <= high ? 1 : 0;
-            }
+            caught[b] += VectorOps.CountBetween(newer, Ranks.ValueOf(older[cut]), Ranks.ValueOf(older[^(cut + 1)]));
         }
-    }
-
-    private static Span<uint> NewestFirst(SeriesState state, int g, Span<uint> errors)
-    {
-        var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
-        var ring = state.Residuals.AsSpan(state.Cadence.ResidualAt[g], kept);
-        var (count, newest) = (0, (state.First + state.Length - 1) / every);
-        for (int age = 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, slot = (slot == 0 ? kept : slot) - 1)
-        {
-            errors[count] = Ranks.Item(ring[slot], 0);
-            count += Half.IsNaN(ring[slot]) ? 0 : 1;
-        }
-
-        return errors[..count];
     }
 }

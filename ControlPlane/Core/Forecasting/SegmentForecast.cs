@@ -163,11 +163,12 @@ internal sealed class SegmentForecast
         for (var group = 0; group < Groups; group++)
         {
             var g = Array.IndexOf(cadence.Grid, GroupHorizons[group]);
-            var ring = core.OrdinaryErrors(state, g);
+            var ring = new ResidualRing(state, g, core.OrdinaryErrors(state, g));
+            var apart = Math.Max(1, 12 / cadence.ResidualEvery[g]);
             Errors[group] = new float[Moments];
             for (var k = 0; k < Moments; k++)
             {
-                Errors[group]![k] = Residual(state, ring, g, k * Math.Max(1, 12 / cadence.ResidualEvery[g]));
+                Errors[group]![k] = ring[k * apart];
             }
 
             if (group > 0)
@@ -189,21 +190,20 @@ internal sealed class SegmentForecast
             }
         }
 
-        var hour = Array.IndexOf(cadence.Grid, 12);
-        Coverage = CoverageOf([.. Enumerable.Range(0, 336)
-            .Select(k => Residual(state, state.Residuals.AsSpan(cadence.ResidualAt[hour]), hour, k)).Where(r => !float.IsNaN(r))]);
+        Coverage = CoverageOf(ResidualRing.Of(state, Array.IndexOf(cadence.Grid, 12)));
     }
 
-    // The error that is age × ResidualEvery steps old, in units of √(forecast + c); NaN = none.
-    private static float Residual(SeriesState state, ReadOnlySpan<Half> ring, int g, int age)
+    private static float CoverageOf(ResidualRing ring)
     {
-        var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
-        var slot = ((state.First + state.Length - 1) / every) - age;
-        return age < kept && slot >= 0 ? (float)ring[(int)(slot % kept)] : float.NaN;
-    }
+        Span<float> errors = stackalloc float[2 * Moments];
+        var count = 0;
+        for (var age = 0; age < errors.Length; age++)
+        {
+            errors[count] = ring[age];
+            count += float.IsNaN(errors[count]) ? 0 : 1;
+        }
 
-    private static float CoverageOf(float[] newestFirst)
-    {
+        var newestFirst = errors[..count];
         if (newestFirst.Length < FewErrors)
         {
             return float.NaN;
@@ -211,8 +211,7 @@ internal sealed class SegmentForecast
 
         var half = newestFirst.Length / 2;
         var older = newestFirst[half..];
-        Array.Sort(older);
-        var (low, high) = (older[older.Length / 10], older[older.Length - 1 - (older.Length / 10)]);
-        return newestFirst.AsSpan(0, half).ToArray().Count(r => r >= low && r <= high) / (float)half;
+        var (low, high) = (Ranks.Select(older, older.Length / 10), Ranks.Select(older, older.Length - 1 - (older.Length / 10)));
+        return VectorOps.CountBetween(newestFirst[..half], low, high) / (float)half;
     }
 }

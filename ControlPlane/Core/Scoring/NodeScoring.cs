@@ -27,7 +27,7 @@ internal static class NodeScoring
         var capacity = member.Member.Capacity;
         var comfort = capacity.CpuMillicores > 0 ? options.ComfortZone * capacity.CpuMillicores : double.NaN;
         var scores = sum.Scores();
-        var peak = Scorer.PeakStep(sum, field.StepCount);
+        var peak = Scorer.PeakStep(scores, field.StepCount);
         var (crosses, minutes) = Scorer.Over(field, scores, comfort);
         return new NodeScore(
             node, member.BaseMillicores, member.Use?.CpuMillicores ?? Attributed(input, hosted), scores, scores[peak],

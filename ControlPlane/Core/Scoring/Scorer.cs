@@ -35,16 +35,7 @@ internal static class Scorer
         sum.Mean(step) is > 0 and var mean ? Math.Clamp(1 - (MeanAbsoluteError * sum.Sd(step) / mean), 0, 1) * trust : trust;
 
     /// <summary>The first step with the highest score.</summary>
-    public static int PeakStep(LoadSum sum, int steps)
-    {
-        var (scores, peak) = (sum.Scores(), 0);
-        for (var step = 1; step < steps; step++)
-        {
-            peak = scores[step] > scores[peak] ? step : peak;
-        }
-
-        return peak;
-    }
+    public static int PeakStep(double[] scores, int steps) => Array.IndexOf(scores, scores[..Math.Max(1, steps)].Max());
 
     /// <summary>The start of the first step over a limit, and the minutes over it. A limit of NaN is never exceeded.</summary>
     public static (DateTimeOffset? CrossesAt, double Minutes) Over(LoadField field, double[] scores, double limit)
@@ -79,7 +70,7 @@ internal static class Scorer
     private static SegmentScore ScoreSegment(ScoreInput input, Outlook outlook, int segment)
     {
         var lead = LoadSum.Of(outlook.Field, LoadRole.Lead, [segment]);
-        var peak = PeakStep(lead, outlook.Field.StepCount);
+        var peak = PeakStep(lead.Scores(), outlook.Field.StepCount);
         return new SegmentScore(
             new SegmentId((ushort)segment),
             segment < input.Measured.Cpu.Length ? input.Measured.Cpu[segment] : double.NaN,
@@ -93,7 +84,8 @@ internal static class Scorer
         double Weight(int segment) => outlook.Field.Means(LoadRole.Lead, segment)[0] + 1e-9;
 
         var sum = LoadSum.Of(outlook.Field, LoadRole.Lead, segments);
-        var (scores, peak) = (sum.Scores(), PeakStep(sum, outlook.Field.StepCount));
+        var scores = sum.Scores();
+        var peak = PeakStep(scores, scores.Length);
         var (crossesAt, minutes) = Over(outlook.Field, scores, options.ThresholdMillicores);
         var trust = segments.Length > 0 ? segments.Sum(s => Weight(s) * outlook.Trust[s]) / segments.Sum(Weight) : 0;
         return new ShardScore(

@@ -35,7 +35,7 @@ internal sealed class ScoreExplainer(LoadIntake intake, ScoreKeeper scores, Fore
         var why = FindingText.Of(board.Reactive);
         return new ScoreBreakdown(
             segment, reads, writes, kib, scans, measured, prices.Factor, measured - reads.Millicores - writes.Millicores - kib.Millicores - scans.Millicores, score.Peak,
-            sum.Mean(Scorer.PeakStep(sum, board.Field.StepCount)), score.PeakAt, score.Confidence, Largest(s, LoadMetric.Reads, 1, LoadMetric.Writes, 1),
+            sum.Mean(Scorer.PeakStep(sum.Scores(), board.Field.StepCount)), score.PeakAt, score.Confidence, Largest(s, LoadMetric.Reads, 1, LoadMetric.Writes, 1),
             Largest(s, LoadMetric.BytesIn, 1, LoadMetric.BytesOut, 1), Largest(s, LoadMetric.BytesIn, written * bytes?.Disk ?? double.NaN, LoadMetric.BytesOut, 0),
             Largest(s, LoadMetric.BytesIn, ResourcePrices.Replicas(board.Map) * bytes?.Network ?? double.NaN, LoadMetric.BytesOut, bytes?.Network ?? double.NaN), board.Outlook.Raised.Contains(board.Map.OwnerOf(segment)), why is not null, why)
         {

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -6,7 +5,6 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
-using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -18,8 +16,8 @@ namespace ShardConsole.ControlPlane.Prediction.Scores;
 /// <see cref="ScoreRefresher"/> refreshes it.
 /// </summary>
 internal sealed class ScoreKeeper(
-    IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, HistoryStore history, ModelClock clock,
-    Func<PlanRow, Plan> planOf)
+    IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, HistoryStore history, ModelClock clock,
+    Func<CancellationToken, Task<Plan?>> newestOpenPlan)
 {
     /// <summary>However slow forecasts come, none is steered by that is older than this, model minutes.</summary>
     private const double MostMinutes = 360;
@@ -87,7 +85,7 @@ internal sealed class ScoreKeeper(
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         newest = InputOf(map) is { } measured ? Score(WithObservedPrices(measured), settings.Now.Scoring) : null;
-        var plan = await NewestPlanAsync(cancellation);
+        var plan = await newestOpenPlan(cancellation);
         afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
         Refreshed?.Invoke();
     }
@@ -214,17 +212,5 @@ internal sealed class ScoreKeeper(
             },
             Prices = prices,
         };
-    }
-
-    private async Task<Plan?> NewestPlanAsync(CancellationToken cancellation)
-    {
-        await using var db = await databases.CreateDbContextAsync(cancellation);
-
-        // A resize has no moves of its own. With a list of states, EF would write the SQL again for each call.
-        var row = await db.Plans.AsNoTracking()
-            .Where(p => p.State == (byte)PlanState.Proposed || p.State == (byte)PlanState.Approved
-                || p.State == (byte)PlanState.Scheduled || p.State == (byte)PlanState.Running)
-            .Where(p => p.Moves.Count > 0).OrderByDescending(p => p.MadeAt).FirstOrDefaultAsync(cancellation);
-        return row is null ? null : planOf(row);
     }
 }

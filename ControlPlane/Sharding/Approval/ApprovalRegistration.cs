@@ -1,7 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
@@ -14,6 +13,7 @@ internal static class ApprovalRegistration
         .AddSingleton(options).AddSingleton(planning).AddSingleton<PlanStore>().AddSingleton<PlanMaker>().AddSingleton<ReplacementPlans>().AddSingleton<MembershipPlans>().AddSingleton<PlanCheck>().AddSingleton<ICourseDesk, CourseDesk>()
         .AddSingleton<EpisodeMonitor>().AddSingleton<PlanningInputs>().AddSingleton<PromiseMonitor>().AddSingleton<IPromises>(p => p.GetRequiredService<PromiseMonitor>())
         .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
-        .AddSingleton<ISettingsDesk, SettingsDesk>().AddSingleton<Func<PlanRow, Plan>>(row => PlanRecord.Contents(row).Plan)
+        .AddSingleton<ISettingsDesk, SettingsDesk>()
+        .AddSingleton<Func<CancellationToken, Task<Plan?>>>(p => stop => p.GetRequiredService<PlanStore>().NewestOpenAsync(stop))
         .AddSingleton<CurrentFindings>().AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
 }

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
@@ -11,6 +12,23 @@ internal static class PlanQueries
 {
     /// <summary>Only the resizes of the last hour, and the open ones, bear on the next.</summary>
     private const int MaxResizes = 20;
+
+    /// <summary>The newest open plan that has actions of its own, which a resize has not.</summary>
+    public static async Task<Plan?> NewestOpenAsync(this PlanStore plans, CancellationToken cancellation)
+    {
+        if (!await plans.HasAnyAsync(PlanStates.Open, cancellation))
+        {
+            return null;
+        }
+
+        // With a list of states, EF would write the SQL again for each call.
+        var found = await plans.QueryAsync(
+            all => all.Where(p => p.State == (byte)PlanState.Proposed || p.State == (byte)PlanState.Approved
+                    || p.State == (byte)PlanState.Scheduled || p.State == (byte)PlanState.Running)
+                .Where(p => p.Moves.Count > 0).OrderByDescending(p => p.MadeAt).ThenBy(p => p.Hash).Take(1),
+            cancellation);
+        return found.SingleOrDefault()?.Plan;
+    }
 
     /// <summary>Plans that were stopped or have failed, and of which an action has not ended yet, oldest first.</summary>
     public static Task<List<StoredPlan>> StoppingAsync(this PlanStore plans, CancellationToken cancellation) => plans.QueryAsync(

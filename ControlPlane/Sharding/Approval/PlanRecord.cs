@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -19,14 +21,18 @@ internal static class PlanRecord
     private const string Unreadable = "unreadable";
 
     /// <summary>The plan with all that is kept of it.</summary>
-    public static StoredPlan Read(PlanRow row)
+    /// <param name="earlier">An earlier reading of the row. Its parsed JSON is reused if the text is the same.</param>
+    public static StoredPlan Read(PlanRow row, StoredPlan? earlier = null)
     {
-        var (plan, findings, damage) = Contents(row);
+        var digest = (Digest(row.Body), Digest(row.Findings));
+        var isSame = earlier?.Digest == digest && earlier.State == (PlanState)row.State;
+        var (plan, findings, damage) = isSame ? (earlier!.Plan, earlier.Findings, earlier.Damage) : Contents(row);
         return new StoredPlan(
             row.Hash, (PlanState)row.State, row.Version, plan, findings, row.StartAt, [.. row.Log.OrderBy(l => l.Id).Select(l => new PlanLogEntry(l.At, (PlanState)l.State, l.By, l.Reason))],
             [.. row.Moves.OrderBy(m => m.Number)], row.RequestedBy, row.Held, AftermathOf(row))
         {
             Damage = damage,
+            Digest = digest,
         };
     }
 
@@ -47,6 +53,8 @@ internal static class PlanRecord
             return StandIn(row, OwnFault.Words(e));
         }
     }
+
+    private static ulong Digest(string json) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(json.AsSpan()));
 
     private static (Plan Plan, PlanFindings Findings, string Damage) StandIn(PlanRow row, string fault)
     {

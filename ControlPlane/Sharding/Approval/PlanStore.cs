@@ -22,16 +22,14 @@ internal sealed class PlanStore(
     IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet fleet,
     IAccessPatterns patterns)
 {
-    /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
-    private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
-
     private const int MaxAttempts = 3;
 
     /// <summary>Model time for which the planner leaves a "Nothing to do" that a caller asked for.</summary>
     private static readonly TimeSpan RequestedFor = TimeSpan.FromMinutes(10);
 
     private readonly SemaphoreSlim findingsGate = new(1, 1);
-    private volatile Listed? listed;
+    private readonly VersionedCache<List<StoredPlan>> listed = new(TimeProvider.System);
+    private readonly VersionedCache<List<byte>> statesInUse = new(TimeProvider.System);
     private int changes;
 
     /// <summary>Raised after anything was changed. Handlers must not block.</summary>
@@ -128,27 +126,22 @@ internal sealed class PlanStore(
     }
 
     /// <summary>The newest plans first.</summary>
-    public async Task<IReadOnlyList<StoredPlan>> ListAsync(CancellationToken cancellation)
-    {
-        // Every open page asks once a second. Who reads while something changes keeps the list under the old number, which nobody takes any more.
-        var now = Volatile.Read(ref changes);
-        if (listed is { } kept && kept.Changes == now && TimeProvider.System.GetElapsedTime(kept.At) < ListedFor)
-        {
-            return kept.Plans;
-        }
+    public async Task<IReadOnlyList<StoredPlan>> ListAsync(CancellationToken cancellation) => await listed.GetAsync(
+        Version, stop => QueryAsync(all => all.OrderByDescending(p => p.MadeAt).ThenBy(p => p.Hash).Take(options.MaxListed), stop),
+        cancellation);
 
-        var at = TimeProvider.System.GetTimestamp();
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
-            .OrderByDescending(p => p.MadeAt).ThenBy(p => p.Hash).Take(options.MaxListed).ToListAsync(cancellation);
-        var plans = rows.ConvertAll(PlanRecord.Read);
-        listed = new Listed(plans, now, at);
-        return plans;
-    }
+    /// <summary>Whether a plan is in one of some states. Mostly none is open, and each control step asks several times.</summary>
+    public async ValueTask<bool> HasAnyAsync(IReadOnlyList<PlanState> states, CancellationToken cancellation) =>
+        (await statesInUse.GetAsync(Version, ReadStatesAsync, cancellation)).Exists(state => states.Contains((PlanState)state));
 
     /// <summary>Plans in one of some states, oldest first.</summary>
     public async Task<IReadOnlyList<StoredPlan>> InAsync(IReadOnlyList<PlanState> states, CancellationToken cancellation)
     {
+        if (!await HasAnyAsync(states, cancellation))
+        {
+            return [];
+        }
+
         var wanted = states.Select(s => (byte)s).ToArray();
         return await QueryAsync(all => all.Where(p => wanted.Contains(p.State)).OrderBy(p => p.MadeAt), cancellation);
     }
@@ -158,7 +151,8 @@ internal sealed class PlanStore(
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var rows = await query(db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)).ToListAsync(cancellation);
-        return rows.ConvertAll(PlanRecord.Read);
+        var known = listed.Last;
+        return rows.ConvertAll(row => PlanRecord.Read(row, known?.Find(plan => plan.Id == row.Hash)));
     }
 
     /// <summary>By hash, or by an unambiguous beginning of at least four digits; null where there is none.</summary>
@@ -344,6 +338,12 @@ internal sealed class PlanStore(
 
     private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.First(l => l.State == PlanState.Done).At;
 
+    private async Task<List<byte>> ReadStatesAsync(CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        return await db.Plans.Select(p => p.State).Distinct().ToListAsync(cancellation);
+    }
+
     private void Tell()
     {
         Interlocked.Increment(ref changes);
@@ -386,6 +386,4 @@ internal sealed class PlanStore(
         db.PlanLog.Add(new PlanLogRow { PlanHash = row.Hash, At = at, State = (byte)to, By = by, Reason = reason });
         return new AuditEntry(by, to == PlanState.Proposed ? "plan-unscheduled" : $"plan-{to.ToString().ToLowerInvariant()}", row.Hash, reason, row.Hash);
     }
-
-    private sealed record Listed(IReadOnlyList<StoredPlan> Plans, int Changes, long At);
 }

@@ -17,6 +17,9 @@ internal sealed record StoredPlan(
     /// <summary>The name under which the rollout writes to a plan's history.</summary>
     public const string RolloutActor = "rollout";
 
+    /// <summary>Hashes of the stored JSON.</summary>
+    public (ulong Plan, ulong Findings) Digest { get; init; }
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
     /// <summary>Its main finding is an overload that no forecast showed, or a saturated node.</summary>

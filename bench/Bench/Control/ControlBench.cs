@@ -33,7 +33,10 @@ internal static class ControlBench
             // A run waits for its database and for the compute threads.
             var parallel =
                 new ParallelOptions { MaxDegreeOfParallelism = 2 * Environment.ProcessorCount, CancellationToken = cancellation };
-            await Parallel.ForEachAsync(rows, parallel, async (row, _) =>
+
+            // A long run that starts last would leave a core idle.
+            var longestFirst = rows.OrderByDescending(row => row.Case.End * row.Case.Cluster.Owners.Length);
+            await Parallel.ForEachAsync(longestFirst, parallel, async (row, _) =>
             {
                 row.Scores[Ours] = await runs.RunAsync(row.Case, traces: given.GetValue(trace) is not null);
                 AddOthers(row);

@@ -21,18 +21,15 @@ internal sealed class ErrorQuantiles(StreamOptions options)
     public double Fill(Workspace work, SeriesState state, int g, Span<double> quantiles, out double mean, float largest = float.MaxValue)
     {
         var cadence = state.Cadence;
-        var (d, every, kept) = (cadence.Day, cadence.ResidualEvery[g], cadence.ResidualKept[g]);
+        var (d, every) = (cadence.Day, cadence.ResidualEvery[g]);
 
         var days = options.QuantileDays + (options.QuantileDaysPerDay * cadence.Grid[g] / d);
-        var newest = (state.First + state.Length - 1) / every;
-        var count = 0;
         var (present, step) = (1.0, Math.Pow(0.5, every / (days * d)));
-        var ring = work.ErrorsAt(state, g);
-        for (int age = state.Waits ? kept : 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, present *= step)
+        var ring = new ResidualRing(state, g, work.ErrorsAt(state, g));
+        var count = state.Waits ? 0 : ring.Items(items).Length;
+        for (var age = 0; age < ring.Ages; age++, present *= step)
         {
-            (items[count], weightsByAge[age]) = (Ranks.Item(ring[slot], age), (float)present);
-            count += Half.IsFinite(ring[slot]) ? 1 : 0;
-            slot = (slot == 0 ? kept : slot) - 1;
+            weightsByAge[age] = (float)present;
         }
 
         if (count < 3)

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Days;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
 
@@ -100,8 +101,7 @@ internal static class SpikeFinder
                 }
             }
 
-            Array.Sort(window, 0, n);
-            around[i] = n < 8 ? float.NaN : raw[i] - window[n / 2];
+            around[i] = n < 8 ? float.NaN : raw[i] - Ranks.Select(window.AsSpan(0, n), n / 2);
         }
 
         return around;

@@ -222,15 +222,15 @@ internal sealed class StreamCore
     public void HourErrors(SeriesState state, int g, Span<float> errors)
     {
         var (cadence, half) = (state.Cadence, Math.Max(1, state.Cadence.Day / 48));
-        var (every, kept) = (cadence.ResidualEvery[g], cadence.ResidualKept[g]);
-        var ring = OrdinaryErrors(state, g);
+        var every = cadence.ResidualEvery[g];
+        var ring = new ResidualRing(state, g, OrdinaryErrors(state, g));
         var (apart, newest) = (Math.Max(1, 2 * half / every), (state.First + state.Length - 1) / every);
         for (var k = 0; k < errors.Length; k++)
         {
             errors[k] = float.NaN;
             var slot = newest - (k * apart);
             var middle = (int)((slot * every) - state.First);
-            var error = k * apart < kept && slot >= 0 ? (double)ring[(int)(slot % kept)] : double.NaN;
+            var error = (double)ring[k * apart];
             if (double.IsNaN(error) || middle < half || middle + half > state.Length)
             {
                 continue;

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
@@ -39,6 +40,25 @@ internal static class VectorOps
         }
 
         return sum;
+    }
+
+    /// <summary>The number of values from <paramref name="low"/> to <paramref name="high"/>, both included.</summary>
+    public static int CountBetween(ReadOnlySpan<float> values, float low, float high)
+    {
+        var vectors = MemoryMarshal.Cast<float, Vector256<float>>(values);
+        var (lows, highs, count) = (Vector256.Create(low), Vector256.Create(high), 0);
+        foreach (var vector in vectors)
+        {
+            var inside = Vector256.GreaterThanOrEqual(vector, lows) & Vector256.LessThanOrEqual(vector, highs);
+            count += BitOperations.PopCount(inside.ExtractMostSignificantBits());
+        }
+
+        foreach (var value in values[(Width * vectors.Length)..])
+        {
+            count += value >= low && value <= high ? 1 : 0;
+        }
+
+        return count;
     }
 
     public static void Add(Span<float> sums, ReadOnlySpan<float> values)

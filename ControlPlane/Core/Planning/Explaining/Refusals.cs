@@ -54,7 +54,7 @@ internal sealed class Refusals(LocalSearch search, int steps)
     private string? WhyTooHot(int segment)
     {
         var sum = LoadSum.Of(model.Field, LoadRole.Lead, [.. search.Rules.UnitOf(segment)]);
-        var (step, threshold) = (Scorer.PeakStep(sum, steps), input.Scores.ThresholdMillicores);
+        var (step, threshold) = (Scorer.PeakStep(sum.Scores(), steps), input.Scores.ThresholdMillicores);
         var key = input.HotKeys.FirstOrDefault(hot => hot.Segment.Value == segment) is { } found
             ? $". Hot key {found.Key} gets {Words.Percent(found.Share)} of its requests: cache it in the clients, or split it"
             : "";

@@ -190,19 +190,21 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         double Load(int segment) => source.Field.Means(LoadRole.Lead, segment)[step];
 
         TargetRoom[] rooms = [.. targets.Take(ChainBreadth + 1).Select(to => new TargetRoom(Current, to, objective))];
+        int[] ByLoad(int shard) => [.. Current.SegmentsOf(shard).Where(s => search.MayMove(s) && Load(s) > 0).Order().OrderBy(Load)];
+        var partners = rooms.SelectMany(room => Spread(ByLoad(room.Shard), ChainBreadth))
+            .ToLookup(Current.OwnerOf, segment => search.Moves(movesWith(segment), Change.Nowhere));
         foreach (var (moves, relief) in units.Take(ChainBreadth))
         {
             var from = moves[0].From;
             foreach (var target in rooms.Where(room => room.Shard != from).Take(ChainBreadth))
             {
                 var first = Array.ConvertAll(moves, move => move with { To = target.Shard });
-                int[] partners = [.. Current.SegmentsOf(target.Shard).Where(s => search.MayMove(s) && Load(s) > 0).Order().OrderBy(Load)];
-                foreach (var partner in Spread(partners, ChainBreadth).Select(segment => search.Moves(movesWith(segment), Change.Nowhere)))
+                TargetRoom[] others = [.. rooms.Where(room => room != target && room.Shard != from).Take(2)];
+                foreach (var partner in partners[target.Shard].Where(partner => !target.IsTooSmallFor(moves, partner)))
                 {
-                    var places = rooms.Where(room => room != target && room.Shard != from).Take(2)
-                        .Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
+                    var places = others.Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
                     var isLighter = partner.Sum(move => Load(move.Item)) < (1 - SwapMargin) * moves.Sum(move => Load(move.Item));
-                    foreach (var place in target.IsTooSmallFor(moves, partner) ? [] : isLighter ? places.Prepend(from) : places)
+                    foreach (var place in isLighter ? places.Prepend(from) : places)
                     {
                         Consider([.. Array.ConvertAll(partner, move => move with { To = place }), .. first], relief, ChainSurcharge);
                     }
@@ -217,16 +219,21 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         var step = Current.PeakStep(source, objective.Steps);
         double Load(Change[] moves) => moves.Sum(move => source.Field.Means(LoadRole.Lead, move.Item)[step]);
 
+        var heaviestFirst = new Dictionary<(int Target, int From), (Change[] Moves, double Load)[]>();
         foreach (var (moves, relief) in units.Take(ChainBreadth))
         {
-            foreach (var target in targets.Where(shard => shard != moves[0].From).Take(ChainBreadth))
+            var (from, load) = (moves[0].From, Load(moves));
+            foreach (var target in targets.Where(shard => shard != from).Take(ChainBreadth))
             {
-                var partners = Current.SegmentsOf(target).Where(search.MayMove).Order().DistinctBy(s => search.Rules.UnitOf(s)[0])
-                    .Select(segment => search.Moves([segment], moves[0].From))
-                    .Where(partner => Load(partner) > 0 && Load(partner) < Load(moves) / 2).OrderByDescending(Load);
-                var (exchange, left) = (Array.ConvertAll(moves, move => move with { To = target }), Load(moves));
+                var offers = heaviestFirst[(target, from)] = heaviestFirst.GetValueOrDefault((target, from)) ??
+                [
+                    .. Current.SegmentsOf(target).Where(search.MayMove).Order().DistinctBy(s => search.Rules.UnitOf(s)[0])
+                        .Select(segment => search.Moves([segment], from)).Select(m => (m, Load: Load(m))).OrderByDescending(m => m.Load),
+                ];
+                var (exchange, left) = (Array.ConvertAll(moves, move => move with { To = target }), load);
                 var (evenest, most) = (Array.Empty<Change>(), 0.0);
-                foreach (var partner in partners.Take(MostPartners).TakeWhile(partner => (left -= Load(partner)) > 0))
+                var partners = offers.Where(offer => offer.Load > 0 && offer.Load < load / 2).Take(MostPartners);
+                foreach (var (partner, _) in partners.TakeWhile(partner => (left -= partner.Load) > 0))
                 {
                     exchange = [.. partner, .. exchange];
                     if (search.Try(exchange, objective) is { Harm: null } effect && effect.Gain > most)
