@@ -65,31 +65,9 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
             // A command beside the control plane appends too. Its transaction waits for this one.
             await using var transaction = await db.Database.BeginTransactionAsync(IsolationLevel.Serializable, cancellation);
 
-            // The next row follows the last one that was written, not the last one that is there: else it would hide that rows were taken off the end.
-            var newest = await db.Audit.AsNoTracking().OrderByDescending(a => a.Id).FirstOrDefaultAsync(cancellation);
-            var head = await db.Settings.FirstOrDefaultAsync(s => s.Name == HeadName, cancellation);
-            var kept = HeadOf(head?.Value);
-            var (id, before) = kept.Id > 0 && kept.Id >= (newest?.Id ?? 0) ? kept : (newest?.Id ?? 0, newest?.Hash ?? AuditChain.Root);
-            foreach (var entry in entries)
-            {
-                var row = new AuditRow
-                {
-                    Id = ++id,
-                    At = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()),
-                    By = entry.By,
-                    Action = entry.Action,
-                    Subject = entry.Subject,
-                    Detail = entry.Detail.Length > MaxDetail ? entry.Detail[..MaxDetail] : entry.Detail,
-                    Plan = entry.Plan,
-                };
-                before = row.Hash = AuditChain.HashOf(row, before);
-                db.Audit.Add(row);
-            }
-
             if (entries.Count > 0)
             {
-                head ??= db.Settings.Add(new SettingRow { Name = HeadName }).Entity;
-                head.Value = $"{id}:{before}";
+                await AppendAsync(db, entries, cancellation);
             }
 
             await db.SaveChangesAsync(cancellation);
@@ -176,6 +154,33 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
 
     /// <inheritdoc/>
     public void Dispose() => one.Dispose();
+
+    private async Task AppendAsync(ControlPlaneDb db, IReadOnlyList<AuditEntry> entries, CancellationToken cancellation)
+    {
+        // The next row follows the last one that was written, not the last one that is there: else it would hide that rows were taken off the end.
+        var newest = await db.Audit.AsNoTracking().OrderByDescending(a => a.Id).FirstOrDefaultAsync(cancellation);
+        var head = await db.Settings.FirstOrDefaultAsync(s => s.Name == HeadName, cancellation);
+        var kept = HeadOf(head?.Value);
+        var (id, before) = kept.Id > 0 && kept.Id >= (newest?.Id ?? 0) ? kept : (newest?.Id ?? 0, newest?.Hash ?? AuditChain.Root);
+        foreach (var entry in entries)
+        {
+            var row = new AuditRow
+            {
+                Id = ++id,
+                At = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()),
+                By = entry.By,
+                Action = entry.Action,
+                Subject = entry.Subject,
+                Detail = entry.Detail.Length > MaxDetail ? entry.Detail[..MaxDetail] : entry.Detail,
+                Plan = entry.Plan,
+            };
+            before = row.Hash = AuditChain.HashOf(row, before);
+            db.Audit.Add(row);
+        }
+
+        head ??= db.Settings.Add(new SettingRow { Name = HeadName }).Entity;
+        head.Value = $"{id}:{before}";
+    }
 
     // Id and hash of the newest row as it was written; 0 before the first, and where an older version wrote it.
     private static (long Id, string Hash) HeadOf(string? kept) =>

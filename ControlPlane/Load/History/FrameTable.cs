@@ -20,18 +20,10 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     private static readonly string AllMetrics = string.Join(", ", Enumerable.Range(1, (int)UnservedCpu.Metric));
 
     /// <summary>Grows with each transaction that changes frames of a source other than the measured one, whichever program makes it. 0 before the first.</summary>
-    public long ReadSourcesVersion()
-    {
-        using var db = databases.CreateDbContext();
-        return db.Settings.AsNoTracking().FirstOrDefault(s => s.Name == VersionName) is { } row ? long.Parse(row.Value, CultureInfo.InvariantCulture) : 0;
-    }
+    public long ReadSourcesVersion() => long.Parse(ReadSetting(VersionName) ?? "0", CultureInfo.InvariantCulture);
 
     /// <inheritdoc cref="SourceScale.Read"/>
-    public Dictionary<long, SourceScale> ReadScales()
-    {
-        using var db = databases.CreateDbContext();
-        return SourceScale.Read(db);
-    }
+    public Dictionary<long, SourceScale> ReadScales() => SourceScale.Parse(ReadSetting(SourceScale.SettingName));
 
     /// <summary>Replaces the scales of all sources, and raises the sources' version in the same transaction.</summary>
     public async Task WriteScalesAsync(Dictionary<long, SourceScale> scales, CancellationToken cancellation)
@@ -196,6 +188,16 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
         ON CONFLICT ("Name") DO UPDATE SET "Value" = CAST(CAST(settings."Value" AS BIGINT) + 1 AS TEXT)
         """,
         cancellation);
+
+    private string? ReadSetting(string name)
+    {
+        using var db = databases.CreateDbContext();
+        db.Database.OpenConnection();
+        using var command = db.Database.GetDbConnection().CreateCommand();
+        command.CommandText = """SELECT "Value" FROM settings WHERE "Name" = @name""";
+        Add(command, "@name", name);
+        return (string?)command.ExecuteScalar();
+    }
 
     private static void Add(DbCommand command, string name, object value)
     {

@@ -24,9 +24,10 @@ internal sealed record SourceScale(double Price, double FollowerPrice, double Vo
 
     /// <summary>Reads the scales by source. Sources that were never corrected are missing.</summary>
     public static Dictionary<long, SourceScale> Read(ControlPlaneDb db) =>
-        db.Settings.AsNoTracking().FirstOrDefault(s => s.Name == SettingName) is { } row
-            ? JsonSerializer.Deserialize<Dictionary<long, SourceScale>>(row.Value)!
-            : [];
+        Parse(db.Settings.AsNoTracking().FirstOrDefault(s => s.Name == SettingName)?.Value);
+
+    public static Dictionary<long, SourceScale> Parse(string? setting) =>
+        setting is null ? [] : JsonSerializer.Deserialize<Dictionary<long, SourceScale>>(setting)!;
 
     public double FactorOf(LoadMetric metric) =>
         Volume * metric switch { LoadMetric.Cpu => Price, LoadMetric.FollowerCpu => FollowerPrice, _ => 1 };

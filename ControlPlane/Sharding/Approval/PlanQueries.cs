@@ -31,10 +31,18 @@ internal static class PlanQueries
     }
 
     /// <summary>Plans that were stopped or have failed, and of which an action has not ended yet, oldest first.</summary>
-    public static Task<List<StoredPlan>> StoppingAsync(this PlanStore plans, CancellationToken cancellation) => plans.QueryAsync(
-        all => all.Where(p => p.State == (byte)PlanState.Halted || p.State == (byte)PlanState.Failed)
-            .Where(p => p.Moves.Any(m => m.Outcome == null)).OrderBy(p => p.MadeAt),
-        cancellation);
+    public static async Task<List<StoredPlan>> StoppingAsync(this PlanStore plans, CancellationToken cancellation)
+    {
+        if (!await plans.HasAnyAsync([PlanState.Halted, PlanState.Failed], cancellation))
+        {
+            return [];
+        }
+
+        return await plans.QueryAsync(
+            all => all.Where(p => p.State == (byte)PlanState.Halted || p.State == (byte)PlanState.Failed)
+                .Where(p => p.Moves.Any(m => m.Outcome == null)).OrderBy(p => p.MadeAt),
+            cancellation);
+    }
 
     /// <summary>Plans that have run, whose moves have all ended, and whose segments are still to be pinned.</summary>
     public static async Task<List<StoredPlan>> AwaitingPinAsync(this PlanStore plans, CancellationToken cancellation)

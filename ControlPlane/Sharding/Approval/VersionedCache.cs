@@ -5,7 +5,7 @@ internal sealed class VersionedCache<T>(TimeProvider realTime)
     where T : class
 {
     /// <summary>The version misses the writes of another process, and a commit whose reply was lost.</summary>
-    public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
     private volatile Entry? entry;
 

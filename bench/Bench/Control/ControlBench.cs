@@ -32,7 +32,7 @@ internal static class ControlBench
 
             // A run waits for its database and for the compute threads.
             var parallel =
-                new ParallelOptions { MaxDegreeOfParallelism = 2 * Environment.ProcessorCount, CancellationToken = cancellation };
+                new ParallelOptions { MaxDegreeOfParallelism = 3 * Environment.ProcessorCount, CancellationToken = cancellation };
 
             // A long run that starts last would leave a core idle.
             var longestFirst = rows.OrderByDescending(row => row.Case.End * row.Case.Cluster.Owners.Length);

@@ -16,13 +16,7 @@ internal sealed class ProductRuns(string root)
         var template = Path.Combine(root, $"{situation.Cluster.Number}-{situation.Foresight}");
         var path = Path.Combine(root, Path.GetRandomFileName());
         await prepared.GetOrAdd(template, _ => new(() => PrepareAsync(situation, template))).Value;
-        foreach (var file in Directory.GetFiles(template, "*", SearchOption.AllDirectories))
-        {
-            var copy = Path.Combine(path, Path.GetRelativePath(template, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
-
+        Copy(template, path);
         try
         {
             await using var run = new ProductRun(situation, path);
@@ -36,12 +30,30 @@ internal sealed class ProductRuns(string root)
         }
     }
 
-    private static async Task PrepareAsync(ControlCase situation, string template)
+    private async Task PrepareAsync(ControlCase situation, string template)
     {
-        if (!Directory.Exists(template))
+        if (Directory.Exists(template))
         {
-            await using var run = new ProductRun(situation, Directory.CreateDirectory(template).FullName);
-            await run.PrepareAsync();
+            return;
+        }
+
+        var empty = Path.Combine(root, "empty");
+        await prepared.GetOrAdd(empty, _ => new(() => MigrateAsync(situation, empty))).Value;
+        Copy(empty, template);
+        await using var run = new ProductRun(situation, template);
+        await run.PrepareAsync();
+    }
+
+    private static async Task MigrateAsync(ControlCase situation, string path) =>
+        await new ProductRun(situation, Directory.CreateDirectory(path).FullName).DisposeAsync();
+
+    private static void Copy(string from, string to)
+    {
+        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(to, Path.GetRelativePath(from, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
         }
     }
 

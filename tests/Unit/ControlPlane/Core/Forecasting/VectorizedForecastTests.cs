@@ -23,6 +23,42 @@ public sealed class VectorizedForecastTests
         Assert.Equal(values.Order(), Enumerable.Range(0, count).Select(rank => Ranks.Select([.. values], rank)));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(101)]
+    public void A_count_includes_both_bounds(int count)
+    {
+        float[] values = [.. Enumerable.Range(0, count).Select(i => (i % 7) - 2f)];
+
+        Assert.Equal(values.Count(value => value is >= -1 and <= 2), VectorOps.CountBetween(values, -1, 2));
+    }
+
+    [Theory]
+    [InlineData(0, 40)]
+    [InlineData(5_999_999, 4 * Day)]
+    [InlineData(6_000_005, 20 * Day)]
+    public void A_ring_gives_its_errors_newest_first(long first, int length)
+    {
+        var cadence = Cadence.Of(300, Day);
+        var state = new SeriesState(cadence) { First = first, Length = length };
+        for (var g = 0; g < cadence.Grid.Length; g++)
+        {
+            var (every, kept, written) = (cadence.ResidualEvery[g], cadence.ResidualKept[g], new List<float>());
+            for (var slot = first / every; slot <= (first + length - 1) / every; slot++)
+            {
+                written.Insert(0, slot % 11 == 5 ? float.NaN : slot % 1000);
+                state.Residuals[cadence.ResidualAt[g] + (slot % kept)] = (Half)written[0];
+            }
+
+            var (ring, expected) = (ResidualRing.Of(state, g), written.Take(kept).ToList());
+
+            Assert.Equal(
+                expected.Index().Where(error => !float.IsNaN(error.Item)),
+                ring.Items(new uint[kept]).ToArray().Select(item => (Ranks.TagOf(item), Ranks.ValueOf(item))));
+            Assert.Equal((expected[^1], float.NaN), (ring[expected.Count - 1], ring[expected.Count]));
+        }
+    }
+
     [Fact]
     public void The_radix_sort_orders_every_finite_half()
     {

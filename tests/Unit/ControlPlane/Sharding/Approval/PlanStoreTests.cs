@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
@@ -81,5 +82,34 @@ public sealed class PlanStoreTests : IDisposable
             [new PastMove(plan.Plan.Moves[0].Segment, Reports.S1, Reports.S2, TestClock.Start), new PastMove(plan.Plan.Moves[1].Segment, Reports.S1, Reports.S2, TestClock.Start) { WasCancelled = true }],
             (await world.Plans.PastAsync(TestClock.Start.AddHours(-1), default)).Moves);
         Assert.Empty((await world.Plans.PastAsync(TestClock.Start.AddHours(1), default)).Moves);
+    }
+
+    [Fact]
+    public async Task Queries_by_state_see_each_change_at_once()
+    {
+        Assert.Null(await world.Plans.NewestOpenAsync(default));
+        var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
+        Assert.Equal(plan.Id, (await world.Plans.NewestOpenAsync(default))?.Hash);
+        Assert.Empty(await world.Plans.InAsync(PlanStates.Going, default));
+
+        await world.Plans.ChangeAsync(plan, PlanState.Approved, TestClock.Start, "ann", "", null, default);
+
+        Assert.Equal(plan.Id, Assert.Single(await world.Plans.InAsync(PlanStates.Going, default)).Id);
+    }
+
+    [Fact]
+    public async Task A_listed_plan_is_parsed_again_only_if_its_text_has_changed()
+    {
+        var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
+        async Task<StoredPlan> OpenAsync() => Assert.Single(await world.Plans.InAsync(PlanStates.Open, default));
+        Assert.Same(Assert.Single(await world.Plans.ListAsync(default)).Findings, (await OpenAsync()).Findings);
+
+        await world.Plans.UpdateFindingsAsync(plan.Id, findings => findings with { Bytes = 2000 }, null, default);
+        Assert.Equal(2000, (await OpenAsync()).Findings.Bytes);
+
+        await world.Plans.ListAsync(default);
+        await using var db = world.Database.CreateDbContext();
+        await db.Plans.ExecuteUpdateAsync(set => set.SetProperty(p => p.Body, p => p.Body.Replace("because", "altered")));
+        Assert.Contains("altered", (await OpenAsync()).Damage);
     }
 }

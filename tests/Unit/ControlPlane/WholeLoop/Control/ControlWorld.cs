@@ -101,8 +101,14 @@ internal sealed class ControlWorld(ControlCase situation)
             demand[Owners[segment]] += segments[segment] *= noise[segment];
         }
 
-        Score = Score with { Harm = Score.Harm + demand.Zip(cluster.Capacities, (load, cpu) => ControlScore.HarmOf(load, cpu)).Sum() };
-        double[] utilisation = [.. demand.Zip(cluster.Capacities, (load, capacity) => load / capacity)];
+        var (harm, utilisation) = (0.0, new double[demand.Length]);
+        for (var server = 0; server < demand.Length; server++)
+        {
+            harm += ControlScore.HarmOf(demand[server], cluster.Capacities[server]);
+            utilisation[server] = demand[server] / cluster.Capacities[server];
+        }
+
+        Score = Score with { Harm = Score.Harm + harm };
         var shares = Array.ConvertAll(utilisation, load => 1 / Math.Max(1, load) / PollSeconds);
         for (var segment = 0; segment < Owners.Length; segment++)
         {

@@ -40,8 +40,14 @@ internal sealed class ProductRun : IAsyncDisposable
     {
         (this.situation, World, time) = (situation, new(situation), new(ControlCase.Zero.AddSeconds(situation.Start)));
         (fleet, folder) = (new(World), DataFolder.Open(path, exclusive: false));
-        using var flags =
-            HostSettings.Load(new Dictionary<string, string?> { ["Fleet:Kind"] = "simulated", ["Scoring:HorizonHours"] = "2" });
+        using var flags = HostSettings.Load(new Dictionary<string, string?>
+        {
+            ["Fleet:Kind"] = "simulated",
+            ["Scoring:HorizonHours"] = "2",
+
+            // Only people read why a segment stays.
+            ["Planning:MaxRefusals"] = "0",
+        });
         settings = HostSettings.Read(flags);
         if (!File.Exists(folder.DatabasePath))
         {
@@ -132,7 +138,8 @@ internal sealed class ProductRun : IAsyncDisposable
     {
         if (Plane.Get<LoadIntake>() is { IsStarted: false } intake)
         {
-            await intake.StartAsync(World.Owners.Length, ControlWorld.PollSeconds, default);
+            // Only pages read the history's frames of ten seconds, so none are kept.
+            await intake.StartAsync(World.Owners.Length, HistoryTier.Minute.Seconds(), default);
             using var threshold = Plane.Create<ThresholdDriver>();
             await threshold.UpdateAsync(default);
         }
