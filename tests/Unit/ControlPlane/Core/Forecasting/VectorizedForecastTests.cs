@@ -50,7 +50,8 @@ public sealed class VectorizedForecastTests
                 state.Residuals[cadence.ResidualAt[g] + (slot % kept)] = (Half)written[0];
             }
 
-            var (ring, expected) = (ResidualRing.Of(state, g), written.Take(kept).ToList());
+            var ring = ResidualRing.Of(state, g);
+            var expected = written.Take(kept).ToList();
 
             Assert.Equal(
                 expected.Index().Where(error => !float.IsNaN(error.Item)),
