@@ -25,8 +25,9 @@ internal static class PlanRecord
     public static StoredPlan Read(PlanRow row, StoredPlan? earlier = null)
     {
         var digest = (Digest(row.Body), Digest(row.Findings));
-        var isSame = earlier?.Digest == digest && earlier.State == (PlanState)row.State;
-        var (plan, findings, damage) = isSame ? (earlier!.Plan, earlier.Findings, earlier.Damage) : Contents(row);
+        var (plan, findings, damage) = earlier is not null && earlier.Digest == digest && earlier.State == (PlanState)row.State
+            ? (earlier.Plan, earlier.Findings, earlier.Damage)
+            : Contents(row);
         return new StoredPlan(
             row.Hash, (PlanState)row.State, row.Version, plan, findings, row.StartAt, [.. row.Log.OrderBy(l => l.Id).Select(l => new PlanLogEntry(l.At, (PlanState)l.State, l.By, l.Reason))],
             [.. row.Moves.OrderBy(m => m.Number)], row.RequestedBy, row.Held, AftermathOf(row))
