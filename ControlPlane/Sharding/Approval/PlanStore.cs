@@ -35,7 +35,7 @@ internal sealed class PlanStore(
     /// <summary>Raised after anything was changed. Handlers must not block.</summary>
     public event Action? Changed;
 
-    /// <summary>Grows with every change.</summary>
+    /// <summary>Grows with every write, including one whose outcome is unknown.</summary>
     public int Version => Volatile.Read(ref changes);
 
     /// <summary>Keeps a new plan as Proposed; other proposed plans expire where the newer one takes their place. Those for load and those of members leave each other alone, and so do those of members that touch no segment and no replica in common.</summary>
@@ -71,8 +71,7 @@ internal sealed class PlanStore(
             entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, detail, plan.Hash));
         }
 
-        await audit.SaveWithAsync(db, entries, cancellation);
-        Tell();
+        await SaveAsync(db, entries, cancellation);
     }
 
     /// <summary>Keeps a plan of steering as Approved, beside whatever waits. Of those that have ended only the newest stay (<see cref="ApprovalOptions.KeptSteering"/>).</summary>
@@ -82,8 +81,7 @@ internal sealed class PlanStore(
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         db.Plans.RemoveRange(await db.Plans.Where(p => old.Contains(p.Hash)).ToListAsync(cancellation));
         db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings, SteeringDesk.By, plan.Reason));
-        await audit.SaveWithAsync(db, [new AuditEntry(SteeringDesk.By, "steering-approved", plan.Hash, plan.Reason, plan.Hash)], cancellation);
-        Tell();
+        await SaveAsync(db, [new AuditEntry(SteeringDesk.By, "steering-approved", plan.Hash, plan.Reason, plan.Hash)], cancellation);
     }
 
     /// <summary>Stores a plan that another plan's approval covers.</summary>
@@ -91,8 +89,7 @@ internal sealed class PlanStore(
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings.In(fleet.State, plan), by, plan.Reason));
-        await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", plan.Hash, plan.Reason, plan.Hash)], cancellation);
-        Tell();
+        await SaveAsync(db, [new AuditEntry(by, "resize-step", plan.Hash, plan.Reason, plan.Hash)], cancellation);
     }
 
     /// <summary>Adds a step to a plan's history and to the audit log.</summary>
@@ -102,8 +99,7 @@ internal sealed class PlanStore(
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var state = await db.Plans.Where(p => p.Hash == id).Select(p => p.State).FirstAsync(cancellation);
         db.PlanLog.Add(new PlanLogRow { PlanHash = id, At = at, State = state, By = by, Reason = step });
-        await audit.SaveWithAsync(db, [new AuditEntry(by, action, id, step, id)], cancellation);
-        Tell();
+        await SaveAsync(db, [new AuditEntry(by, action, id, step, id)], cancellation);
     }
 
     /// <summary>Keeps that there was nothing to do, and why, in place of the last such entry. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at, nor plans for a forecast while there is none.</summary>
@@ -120,8 +116,7 @@ internal sealed class PlanStore(
 
         await RemoveNothingToDoAsync(db, at, by, cancellation);
         db.Plans.Add(NewRow(plan.Hash, PlanState.NothingToDo, plan, findings, by, reason));
-        await audit.SaveWithAsync(db, entries, cancellation);
-        Tell();
+        await SaveAsync(db, entries, cancellation);
         return plan.Hash;
     }
 
@@ -188,14 +183,13 @@ internal sealed class PlanStore(
         var entry = Change(db, row, to, at, by, reason);
         try
         {
-            await audit.SaveWithAsync(db, [entry], cancellation);
+            await SaveAsync(db, [entry], cancellation);
         }
         catch (DbUpdateConcurrencyException)
         {
             return false;
         }
 
-        Tell();
         return true;
     }
 
@@ -209,8 +203,7 @@ internal sealed class PlanStore(
         }
 
         row.Held = null;
-        await audit.SaveWithAsync(db, [Change(db, row, PlanState.Done, at, by, "all slots were moved outside ShardConsole")], cancellation);
-        Tell();
+        await SaveAsync(db, [Change(db, row, PlanState.Done, at, by, "all slots were moved outside ShardConsole")], cancellation);
         return true;
     }
 
@@ -222,8 +215,7 @@ internal sealed class PlanStore(
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         db.PlanMoves.Update(move);
-        await audit.SaveWithAsync(db, entries, cancellation);
-        Tell();
+        await SaveAsync(db, entries, cancellation);
     }
 
     /// <summary>Records that a committed move was rolled back. A plan that has ended also gets its new tally in the log.</summary>
@@ -239,8 +231,7 @@ internal sealed class PlanStore(
             _ = Change(db, row, (PlanState)row.State, at, entry.By, $"{tally}: move {number} was rolled back");
         }
 
-        await audit.SaveWithAsync(db, [entry], cancellation);
-        Tell();
+        await SaveAsync(db, [entry], cancellation);
     }
 
     /// <summary>Changes a plan's findings, which its hash does not cover. Changes of different parts do not overwrite each other.</summary>
@@ -255,7 +246,7 @@ internal sealed class PlanStore(
                 row.Findings = JsonSerializer.Serialize(change(contents.Findings), PlanRecord.Json);
                 try
                 {
-                    await audit.SaveWithAsync(db, entry is null ? [] : [entry], cancellation);
+                    await SaveAsync(db, entry is null ? [] : [entry], cancellation);
                     break;
                 }
                 catch (DbUpdateConcurrencyException) when (attempt < MaxAttempts)
@@ -269,8 +260,6 @@ internal sealed class PlanStore(
         {
             findingsGate.Release();
         }
-
-        Tell();
     }
 
     /// <summary>Stores what a plan waits for, if that has changed. Unlike a hold, it is not part of the plan's history.</summary>
@@ -290,8 +279,7 @@ internal sealed class PlanStore(
 
         row.Held = held;
         var entry = Change(db, row, (PlanState)row.State, at, by, held is null ? "resumed" : $"on hold: {held}");
-        await audit.SaveWithAsync(db, [entry with { Action = held is null ? "rollout-resumed" : "rollout-held" }], cancellation);
-        Tell();
+        await SaveAsync(db, [entry with { Action = held is null ? "rollout-resumed" : "rollout-held" }], cancellation);
     }
 
     /// <summary>Keeps what is measured now for the plan for load that ended last, if it ended within <see cref="PlanAftermath.Length"/>. No change of the plan itself.</summary>
@@ -307,8 +295,7 @@ internal sealed class PlanStore(
 
         var (id, grown) = (newest!.Id, JsonSerializer.Serialize(seen.Add(board, now), PlanRecord.Json));
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        await db.Plans.Where(p => p.Hash == id).ExecuteUpdateAsync(set => set.SetProperty(p => p.Aftermath, grown), cancellation);
-        Tell();
+        await PublishAsync(db.Plans.Where(p => p.Hash == id).ExecuteUpdateAsync(set => set.SetProperty(p => p.Aftermath, grown), cancellation));
     }
 
     /// <summary>Keeps who asks for a second person's approval; false when the plan is no longer as <paramref name="seen"/>.</summary>
@@ -325,14 +312,13 @@ internal sealed class PlanStore(
         var entry = Change(db, row, (PlanState)row.State, at, by.Name, $"requested approval by a second person{(reason.Length > 0 ? $": {reason}" : "")}");
         try
         {
-            await audit.SaveWithAsync(db, [entry with { Action = "approval-requested" }], cancellation);
+            await SaveAsync(db, [entry with { Action = "approval-requested" }], cancellation);
         }
         catch (DbUpdateConcurrencyException)
         {
             return false;
         }
 
-        Tell();
         return true;
     }
 
@@ -344,9 +330,21 @@ internal sealed class PlanStore(
         return await db.Plans.Select(p => p.State).Distinct().ToListAsync(cancellation);
     }
 
-    private void Tell()
+    private Task SaveAsync(ControlPlaneDb db, IReadOnlyList<AuditEntry> entries, CancellationToken cancellation) =>
+        PublishAsync(audit.SaveWithAsync(db, entries, cancellation));
+
+    private async Task PublishAsync(Task write)
     {
-        Interlocked.Increment(ref changes);
+        try
+        {
+            await write;
+        }
+        finally
+        {
+            // A write that threw may still have been committed.
+            Interlocked.Increment(ref changes);
+        }
+
         Changed?.Invoke();
     }
 

@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 internal sealed class VersionedCache<T>(TimeProvider realTime)
     where T : class
 {
-    /// <summary>The version misses the writes of another process, and a commit whose reply was lost.</summary>
+    /// <summary>The version misses another process's writes, and a commit that the server completes after a timeout.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
     private volatile Entry? entry;

@@ -97,6 +97,24 @@ public sealed class PlanStoreTests : IDisposable
         Assert.Equal(plan.Id, Assert.Single(await world.Plans.InAsync(PlanStates.Going, default)).Id);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Queries_see_the_stored_state_after_a_write_throws(bool isCommitted)
+    {
+        var expected = isCommitted ? PlanState.Approved : PlanState.Proposed;
+        var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
+        Assert.Empty(await world.Plans.InAsync(PlanStates.Going, default));
+        Assert.Single(await world.Plans.ListAsync(default));
+        world.Database.Crashes.Arm(1, isCommitted);
+
+        await Assert.ThrowsAsync<CrashException>(
+            () => world.Plans.ChangeAsync(plan, PlanState.Approved, TestClock.Start, "ann", "", null, default));
+
+        Assert.Single(await world.Plans.InAsync([expected], default));
+        Assert.Equal(expected, Assert.Single(await world.Plans.ListAsync(default)).State);
+    }
+
     [Fact]
     public async Task A_listed_plan_is_parsed_again_only_if_its_text_has_changed()
     {
