@@ -81,6 +81,10 @@ internal sealed class PlanCheck(
     public bool AwaitsMeasurement(StoredPlan plan) =>
         plan is { IsManual: true, State: PlanState.Proposed or PlanState.Approved or PlanState.Scheduled } && !inputs.IsMeasured(plan.Plan);
 
+    /// <summary>A node of a plan that has not reported since the start, and would count as idle; null if there is none.</summary>
+    public Member? UnreportedNode(StoredPlan plan) =>
+        IsJudgedByLoad(plan) && scores.Current is { } board ? UnreportedNode(plan, board) : null;
+
     /// <summary>Updates a plan's findings with the time over the limits that it would still save; null before the cluster was measured.</summary>
     public async Task<Func<PlanFindings, PlanFindings>?> ReassessAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
     {
@@ -106,15 +110,13 @@ internal sealed class PlanCheck(
     /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for the hours ahead. One caller at a time.</summary>
     public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)
     {
-        var isScaleIn = plan.Findings is { PartOf: not null, Basis.IsDrain: true };
-        if ((plan.Plan.Kind is PlanKinds.Membership or PlanKinds.Manual or SteeringPlanner.Kind && !isScaleIn)
-            || scores.Current is not { } board)
+        if (!IsJudgedByLoad(plan) || scores.Current is not { } board || UnreportedNode(plan, board) is not null)
         {
             return null;
         }
 
         var left = plan.Moves.Where(m => m is { MigrationId: 0, StartedAt: null, Outcome: null }).Select(m => m.Number).ToHashSet();
-        if (looked.Plan != plan.Id || (looked.Left != left.Count && !isScaleIn) || !ReferenceEquals(looked.Scores, board))
+        if (looked.Plan != plan.Id || (looked.Left != left.Count && !IsScaleIn(plan)) || !ReferenceEquals(looked.Scores, board))
         {
             var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
             var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])
@@ -128,6 +130,15 @@ internal sealed class PlanCheck(
 
         return looked.Found.GetValueOrDefault(number);
     }
+
+    private static bool IsScaleIn(StoredPlan plan) => plan.Findings is { PartOf: not null, Basis.IsDrain: true };
+
+    private static bool IsJudgedByLoad(StoredPlan plan) =>
+        plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Resize or SteeringPlanner.Kind) || IsScaleIn(plan);
+
+    private static Member? UnreportedNode(StoredPlan plan, ScoreBoard board) => board.Members
+        .Where(node => node is { Alive: true, TakesLoad: true, Use: null }).Select(node => node.Member)
+        .FirstOrDefault(member => plan.Plan.Preconditions.MembersUsed.Contains(member.Id));
 
     // Scores are a few seconds old, and a small move takes less. Without it, the second half of a swap would look harmful or needless.
     private IEnumerable<MoveUnderWay> MovedSince(ScoreBoard board) => board.Map.Owners.Zip(fleet.State.Map.Owners).Index()

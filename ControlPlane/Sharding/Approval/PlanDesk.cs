@@ -297,7 +297,7 @@ internal sealed class PlanDesk(
     {
         var (plan, refusal) = await OpenAsync(id, etag, cancellation);
         return plan is null ? refusal!
-            : plan.State != PlanState.Running ? new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State}; only a running plan can be stopped.", plan.Id)
+            : plan.State != PlanState.Running ? new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State}; only a running plan can be stopped. A plan that has not started can be rejected.", plan.Id)
             : await ChangeAsync(plan, PlanState.Halted, "Stopped", by, reason, cancellation);
     }
 

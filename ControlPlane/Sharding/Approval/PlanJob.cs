@@ -26,10 +26,14 @@ internal sealed partial class PlanJob(
     /// <summary>It reserves its segments, so a forgotten one has to end. Model time.</summary>
     private static readonly TimeSpan ManualProposalLasts = TimeSpan.FromDays(7);
 
+    /// <summary>Real time. A node that never reports must not stop the planner.</summary>
+    private static readonly TimeSpan FirstReportsWithin = TimeSpan.FromMinutes(1);
+
     private readonly RebalanceWatch rebalancing = new(maker, inputs, plans, settings, clock);
     private readonly MovePins pins = new(plans, settings);
     private PlanSignals? seen;
     private DateTimeOffset? ranAt;
+    private long? firstScoredAt;
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -55,6 +59,11 @@ internal sealed partial class PlanJob(
     {
         // While a demo seeds its keys and history, the load is that of its own start.
         if (forecaster.AwaitsHistory || scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
+        {
+            return;
+        }
+
+        if (seen is null && await AwaitsFirstReportsAsync(stopping))
         {
             return;
         }
@@ -112,6 +121,14 @@ internal sealed partial class PlanJob(
         {
             await MaybeApproveAsync(lowPriority, null, stopping);
         }
+    }
+
+    // After a restart, the planner would withdraw a proposed plan whose nodes look idle.
+    private async Task<bool> AwaitsFirstReportsAsync(CancellationToken stopping)
+    {
+        firstScoredAt ??= realTime.GetTimestamp();
+        return realTime.GetElapsedTime(firstScoredAt.Value) < FirstReportsWithin
+            && (await plans.InAsync([PlanState.Proposed], stopping)).Any(plan => check.UnreportedNode(plan) is not null);
     }
 
     // A plan that cannot be checked holds as little as one that fails the check, and must not keep newer ones from being made.

@@ -61,6 +61,11 @@ internal sealed partial class RolloutDriver
             return new(PlanWaitKind.NotMeasured, "the size of its data or the target's free memory has not been reported yet");
         }
 
+        if (check.UnreportedNode(plan) is { } unreported)
+        {
+            return new(PlanWaitKind.NotMeasured, $"node {unreported.Name} has not reported its load yet");
+        }
+
         // Steering copies nothing, and is what helps slow clients soonest.
         var p99 = plan.Plan.Kind == SteeringPlanner.Kind ? 0 : clientP99Ms();
         return values.BackOffP99Ms > 0 && p99 > values.BackOffP99Ms

@@ -139,7 +139,7 @@ internal static class FleetStates
         var (info, address) = (server.Latest?.Info, ServerAddress.Parse(server.Name.Split('~')[0]) ?? new ServerAddress("", 0));
         var member = new Member(
             server.NodeId, server.Name, server.Zone, capacity, new NodeAddresses(address.Host, address.Port, 0, 0, 0));
-        use ??= new NodeUse(info is { CpuSeconds: null } ? double.NaN : 0, 0, 0, 0);
+        use ??= new NodeUse(double.NaN, 0, 0, 0);
         return new FleetNode(
             member, server.HealthAt(now), use with { MemoryBytes = info?.UsedMemory ?? 0 },
             info?.Number("connected_clients") ?? 0, info?.Version ?? "", shard is null ? [] : [LoadReports.RoleOf(server, shard)],

@@ -1,7 +1,10 @@
+using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
@@ -94,6 +97,19 @@ public sealed class PlacementTests
 
         Assert.Equal(starts, MoveChecks.First(new SlotsCase(Shard(0), Shard(1), Giga / 10, false, mayEvict)) is null);
         Assert.Equal(continues, MoveChecks.First(new CopyCase(topology, job, Shard(1))) is null);
+    }
+
+    [Fact]
+    public void CPU_use_is_unknown_until_a_second_poll()
+    {
+        var topology = Cluster("123456", "used_cpu_user:5 used_cpu_sys:5");
+        var (view, record) = ClusterView.Of(topology, new("c-1"), SlotLayout.Even(64), default);
+        var unread = new LoadReadings(new Dictionary<string, LoadReport>(), null);
+        var ledger = new Ledger(record, view.Layout, ImmutableSortedDictionary<ulong, SlotMove>.Empty);
+
+        var state = FleetStates.Of(view, ledger, unread, new(1000, 0, 0, 0), 0.7, new(true, false, "default", TimeSpan.FromMinutes(1)));
+
+        Assert.Equal(Enumerable.Repeat(double.NaN, 6), state.Nodes.Select(node => node.Use.CpuMillicores));
     }
 
     [Fact]

@@ -28,6 +28,7 @@ public abstract class HotShardCase : IDisposable
         await World.Intake.StartAsync(64, default);
         var report = Reports.Report(Reports.N1, 1, TestClock.Start, [.. Hot.Select(s => Reports.Load(s, 100, 0, 10_000))]);
         await World.Intake.AcceptAsync(report, default);
+        await World.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start), default);
         await ForecastAsync(step => step == 12 ? 90 : 10);
         var plan = await FindAsync((await World.Desk.MakeAsync("ann", null, default)).Id!);
         Assert.Equal((PlanState.Proposed, TestClock.Start.AddHours(1)), (plan.State, plan.Findings.CrossesAt));

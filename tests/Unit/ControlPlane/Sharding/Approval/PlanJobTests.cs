@@ -3,8 +3,10 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
 
@@ -82,6 +84,36 @@ public sealed class PlanJobTests : IDisposable
         Assert.Equal([isEnabled ? PlanState.Approved : PlanState.Proposed], (await world.Plans.ListAsync(default)).Select(p => p.State));
     }
 
+    [Theory]
+    [InlineData(59, false, PlanState.Proposed)]
+    [InlineData(1, true, PlanState.Expired)]
+    [InlineData(60, false, PlanState.Expired)]
+    internal async Task After_a_restart_a_proposed_plan_is_kept_for_a_minute_until_its_nodes_report(
+        int seconds, bool hasReported, PlanState expected)
+    {
+        var made = PlanWorld.Of("hot", 0);
+        var anyLoad = made.Preconditions with { ShardPeaks = [] };
+        var plan = new Plan(Planner.Reactive, made.MadeAt, made.Epoch, made.Reason, made.Moves, anyLoad);
+        await world.ProposeAsync(plan, new PlanBasis(TimeSpan.FromMinutes(30), IsMeasured: true));
+        await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start), default);
+        await SaveForecastAsync((_, _) => 1);
+        using var job = world.Job();
+        await world.Scores.RefreshAsync(default);
+        await job.PollAsync(default);
+
+        world.Real.Advance(TimeSpan.FromSeconds(seconds));
+        if (hasReported)
+        {
+            await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start), default);
+        }
+
+        await world.Scores.RefreshAsync(default);
+        await job.PollAsync(default);
+
+        Assert.Equal(expected, (await world.FindAsync(plan)).State);
+    }
+
     [Fact]
     public async Task A_missed_promise_is_found_however_many_plans_followed_it()
     {
@@ -116,14 +148,19 @@ public sealed class PlanJobTests : IDisposable
         var map = Reports.Map with { Owners = Reports.Map.Owners.SetItem(63, spare.Id), Shards = Reports.Map.Shards.Add(spare) };
         world.Fleet.State = world.Fleet.State with { Map = map };
         await MeasureAsync();
+        await SaveForecastAsync((step, s) => hot.Contains(s) ? 70 : hot.Contains(s - 1) && step >= 12 ? 68 : 0);
+        using var job = world.Job();
+        await world.Scores.RefreshAsync(default);
+        await job.PollAsync(default);
+    }
+
+    private async Task SaveForecastAsync(Func<int, int, float> load)
+    {
         float[][] Loads(float ratio) => [.. Enumerable.Range(0, ForecastSteps.Count)
-            .Select(k => Enumerable.Range(0, 64).Select(s => hot.Contains(s) ? ratio * 70 : hot.Contains(s - 1) && k >= 12 ? ratio * 68 : 0).ToArray())];
+            .Select(k => Enumerable.Range(0, 64).Select(s => ratio * load(k, s)).ToArray())];
         var frame = new ForecastFrame(
             TestClock.Start, LoadMetric.Cpu, ForecastSteps.Starts(TestClock.Start), ForecastSteps.Spans(), Loads(1), Loads(1), Loads(1), Loads(1),
             [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);
         await world.Forecasts.SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(0), []), new ForecastSkill(0.4, 0.4), [.. Enumerable.Repeat(0.8f, 64)], 14)], default);
-        using var job = world.Job();
-        await world.Scores.RefreshAsync(default);
-        await job.PollAsync(default);
     }
 }

@@ -62,6 +62,34 @@ public sealed class RolloutSecondLookTests : RolloutCase
         Assert.DoesNotContain(ended.Moves, m => m.Outcome?.StartsWith("refused", StringComparison.Ordinal) == true);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task After_a_restart_a_plan_waits_until_its_nodes_have_reported(int turnsBefore)
+    {
+        var plan = new Plan(Planner.Reactive, Plan.MadeAt, Plan.Epoch, "hot", Plan.Moves, Plan.Preconditions with { ShardPeaks = [] });
+        await World.ProposeAsync(plan);
+        Assert.True((await World.Desk.ApproveAsync(plan.Hash, null, null, "ann", "", default)).Done);
+        await TurnsAsync(World.Driver(), turnsBefore);
+        await World.Intake.StartAsync(64, default);
+        await World.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start), default);
+        var driver = World.Driver();
+
+        await TurnsAsync(driver, 3);
+
+        var held = await World.FindAsync(plan);
+        Assert.Equal("node n1 has not reported its load yet", held.Held);
+        Assert.All(held.Moves, move => Assert.Null(move.Outcome));
+        Assert.Empty(World.Fleet.Started);
+
+        SegmentLoad[] hot = [Reports.Load(2, 1000, 0, 140_000), Reports.Load(4, 1000, 0, 140_000)];
+        await World.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, hot), default);
+        await World.Scores.RefreshAsync(default);
+        await TurnsAsync(driver, 3);
+
+        Assert.Equal(1, World.Fleet.Started[0].MoveNumber);
+    }
+
     // Begins a plan of three moves away from shard 1, then measures what the shards carry, and lets the rollout go on.
     private async Task<(Plan Plan, StoredPlan Ended)> RunAsync(
         string kind, int first, int second, double? threshold = null, ushort? movedSince = null)
