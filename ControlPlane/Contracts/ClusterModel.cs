@@ -162,8 +162,8 @@ internal sealed record ShardRow(
 }
 
 /// <summary>
-/// An item that requires action. Kind: "outage", "data-loss", "alert", "plan", "promise", "hot-key", "node", "threshold", "comfort",
-/// "memory", "integrity", "import", "event", "key".
+/// An item that requires action. Kind: "outage", "data-loss", "alert", "plan", "late-plan", "promise", "hot-key", "node", "threshold",
+/// "comfort", "memory", "integrity", "import", "event", "key".
 /// </summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {

@@ -121,11 +121,26 @@ internal sealed record PlanSummary(
     /// <summary>The overload that it was made for was due before the plan started, or is due and the plan has not started.</summary>
     public bool Overdue { get; init; }
 
+    /// <summary>When its next action will start, with freezes and windows allowed for; null if that is unknown, or once all have started. A proposed plan is taken to be approved for its suggested start.</summary>
+    public DateTimeOffset? ExpectedStart { get => field ?? Eta?.Start; init; }
+
+    /// <summary>When it will have run; null if that is unknown, for a resize, and once it has ended. Its figures count its effect only from then on.</summary>
+    public DateTimeOffset? ExpectedEnd { get => field ?? Eta?.End; init; }
+
+    /// <summary>The start of an overload that it would relieve, but that comes before it will have run; otherwise null.</summary>
+    public DateTimeOffset? LateFor { get => field ?? Eta?.LateFor; init; }
+
+    /// <summary>Null once it has ended.</summary>
+    internal PlanEta? Eta { get; init; }
+
     /// <summary>When its peaks, imbalance and minutes over the limits were last recomputed; null if they are the original ones. Until a plan starts, they follow the forecast.</summary>
     public DateTimeOffset? ReassessedAt { get; init; }
 
     /// <summary>Hash of the plan that this one reverts; otherwise null.</summary>
     public string? Reverts { get; init; }
+
+    /// <summary>The moves of a revert whose target still retains its copy. If they start in the rollback window, they copy nothing.</summary>
+    public int RetainedCopies { get; init; }
 
     /// <summary>As <see cref="Kind"/>, but tells "revert" and "co-locate" from other plans of kind "membership".</summary>
     public string Purpose { get => field ?? Kind; init; }

@@ -136,6 +136,9 @@ internal interface IPlanBench
     /// <summary>Approves the plan for a moment that the cluster's windows or the forecast give. "conflict" where there is no such moment.</summary>
     Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation);
 
+    /// <summary>When the plan would run if it were approved for that start, and whether that is too late. It stores nothing.</summary>
+    Task<StartPreview> PreviewStartAsync(string id, PlanTiming when, DateTimeOffset? startAt, CancellationToken cancellation);
+
     /// <summary>A new plan without the moves of <paramref name="drop"/>, or with only those of <paramref name="keep"/> (numbers), simulated on the newest forecast; it takes the old one's place.</summary>
     Task<Outcome> EditAsync(string id, string? etag, IReadOnlyList<int> drop, IReadOnlyList<int> keep, Actor by, string reason, CancellationToken cancellation);
 

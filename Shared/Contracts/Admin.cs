@@ -28,6 +28,10 @@ public sealed record MigrationStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingFor { get; init; }
 
+    /// <summary>An operator's decision keeps this queued move of a Valkey or Redis Cluster from starting.</summary>
+    [JsonIgnore]
+    public bool IsHeld { get; init; }
+
     /// <summary>The keys that the target has evicted during the job. Of the migrations of one job, only the first has them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long EvictedKeys { get; init; }
@@ -92,6 +96,9 @@ public sealed record MigrationLimits(
     int MaxConcurrentMoves, long NodeBytesPerSecond, long ClusterBytesPerSecond, int ClientP99GuardMicros, int RetainSeconds, int CutOverLimitMs,
     int MaxNodeMoves = 0, int BatchSegments = 128, int CutOverAttempts = 4)
 {
+    /// <summary>The segments that our nodes copy at once between two shards while they have clients. Further ones would queue.</summary>
+    public const int CopyingSegments = 8;
+
     /// <summary>4 places at once, 16 MB/s a node, 32 MB/s in all, the guard's own measure, 10 minutes of retention, 500 ms, 128 segments a batch, 4 attempts.</summary>
     public static readonly MigrationLimits Default = new(4, 16_000_000, 32_000_000, 0, 600, 500);
 }

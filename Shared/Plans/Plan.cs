@@ -122,6 +122,14 @@ public sealed record Plan(
     public ReplicaReplacement? ReplacementOf(int number) =>
         number > Moves.Length + Transfers.Length && number <= ActionCount ? Replacements[number - Moves.Length - Transfers.Length - 1] : null;
 
+    /// <summary>Some of the actions, with their numbers and this plan's hash. It is for estimates, and cannot be run or looked up by number.</summary>
+    public Plan Part(IReadOnlySet<int> numbers) => this with
+    {
+        Moves = [.. Moves.Where(move => numbers.Contains(move.Number))],
+        Transfers = [.. Transfers.Where(transfer => numbers.Contains(transfer.Number))],
+        Replacements = [.. Replacements.Where(replacement => numbers.Contains(replacement.Number))],
+    };
+
     private static string ComputeHash(
         string kind, DateTimeOffset madeAt, ulong epoch, string reason, ImmutableArray<Move> moves, PlanPreconditions preconditions, ImmutableArray<LeaderTransfer> transfers,
         ImmutableArray<ReplicaReplacement> replacements, PlanResize? resize)

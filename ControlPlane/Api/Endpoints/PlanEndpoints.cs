@@ -37,7 +37,7 @@ internal static class PlanEndpoints
         Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approve a plan to start later, or change its start");
         Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Unschedule a plan and return it to the proposed state");
         Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Reject a plan with a reason");
-        Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, running ones are rolled back and completed ones remain");
+        Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, those in flight are cancelled unless they commit first, and completed ones remain");
         change.MapPost("/{id}/acknowledge", AcknowledgeAsync).WithName("AcknowledgePlan").WithSummary("Acknowledge that a plan missed its promise")
             .WithDescription("Ends the alert, and lets policies approve plans for its nodes again.").Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
         change.MapPost("/{id}/edit", EditAsync).WithName("EditPlan").WithSummary("Replace a plan with a re-simulated copy that omits some moves")
@@ -45,7 +45,7 @@ internal static class PlanEndpoints
         change.MapPost("/{id}/refresh", RefreshAsync).WithName("RefreshPlan").WithSummary("Recompute a plan for the same segments from current data")
             .WithDescription(MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
         change.MapPost("/{id}/undo", UndoAsync).WithName("UndoPlan").WithSummary("Propose a plan that reverts a finished plan")
-            .WithDescription("Covers only the segments that are still on the plan's targets. The new plan needs approval like any other. " + MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
+            .WithDescription("Covers only the segments that are still on the plan's targets, and uses the retained copies of those in their rollback window. The new plan needs approval like any other. " + MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
     }
 
     private static void Decision(RouteHandlerBuilder route, string name, string summary) => route.WithName(name).WithSummary(summary).WithDescription(MatchNote)

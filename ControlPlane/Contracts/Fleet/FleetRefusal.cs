@@ -74,4 +74,10 @@ internal enum FleetRefusal
     UnknownShard,
     UnknownMigration,
     UnknownChange,
+
+    /// <summary>A freeze window is open.</summary>
+    Freeze,
+
+    /// <summary>An operator's constraint forbids the move.</summary>
+    Constraint,
 }

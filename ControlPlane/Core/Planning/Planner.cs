@@ -58,9 +58,12 @@ internal static class Planner
     /// <param name="until">The end of the time that is judged; null for the whole horizon.</param>
     public static PlanningResult Evaluate(
         PlanningInput input, PlanningOptions options, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers,
-        DateTimeOffset? until = null)
+        DateTimeOffset? until = null) => Evaluate(Evaluation.Of(input).With(moves, transfers), options, until);
+
+    /// <summary>The same for the changes of a placement.</summary>
+    public static PlanningResult Evaluate(Evaluation after, PlanningOptions options, DateTimeOffset? until)
     {
-        var after = Evaluation.Of(input).With(moves, transfers);
+        var input = after.Model.Input;
         var steps = after.Model.Field.StepsBefore(until ?? DateTimeOffset.MaxValue);
         var report = new PlanReport(after, steps, options);
         return after.Changes.IsEmpty ? report.WithoutPlan(after) : report.WithPlan(KindOf(input), Schedule.Of(after, steps, options));

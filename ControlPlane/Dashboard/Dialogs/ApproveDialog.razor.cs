@@ -14,6 +14,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Dialogs;
 public sealed partial class ApproveDialog : IDisposable
 {
     private PlanDetail? plan;
+    private PlanEta? eta;
     private DateTimeOffset now;
     private string comment = "";
     private readonly Deed deed = new();
@@ -40,6 +41,9 @@ public sealed partial class ApproveDialog : IDisposable
 
     [Inject]
     private IPlanDesk Plans { get; set; } = null!;
+
+    [Inject]
+    private IPlanBench Bench { get; set; } = null!;
 
     [Inject]
     private IClusterQueries Queries { get; set; } = null!;
@@ -69,8 +73,9 @@ public sealed partial class ApproveDialog : IDisposable
     {
         Queries.Changed += OnChanged;
         await LoadAsync();
-        isLoaded = true;
         isRetiming = plan?.Summary.State == PlanState.Scheduled;
+        await PreviewAsync();
+        isLoaded = true;
     }
 
     /// <summary>Stops following.</summary>
@@ -81,6 +86,9 @@ public sealed partial class ApproveDialog : IDisposable
         (now, limits) = (Queries.Summary().Now, Limits);
         plan = await Plans.FindAsync(PlanId, CancellationToken.None);
     }
+
+    private async Task PreviewAsync() =>
+        eta = plan is null ? null : (await Bench.PreviewStartAsync(plan.Summary.Id, PlanTiming.At, Schedule, CancellationToken.None)).Eta;
 
     private void OnChanged()
     {
@@ -99,6 +107,7 @@ public sealed partial class ApproveDialog : IDisposable
         if (plan is not null && newer is not null)
         {
             plan = plan with { Summary = plan.Summary with { Seconds = newer.Summary.Seconds } };
+            await PreviewAsync();
             StateHasChanged();
         }
     }

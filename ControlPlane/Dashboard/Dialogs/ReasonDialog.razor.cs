@@ -18,6 +18,10 @@ public sealed partial class ReasonDialog
     [Parameter]
     public IReadOnlyList<string> Happens { get; set; } = [];
 
+    /// <summary>What speaks against the action; null if nothing does.</summary>
+    [Parameter]
+    public string? Warning { get; set; }
+
     /// <summary>What clients notice.</summary>
     [Parameter]
     public string Clients { get; set; } = "";

@@ -13,7 +13,7 @@ internal sealed class Attention
 
     /// <summary>Whether it cannot wait until somebody has time.</summary>
     public static bool IsUrgent(NeedsYou need) =>
-        need.Kind is "outage" or "data-loss" or "alert" or "plan" or "threshold" or "memory" or "node" or "integrity";
+        need.Kind is "outage" or "data-loss" or "alert" or "plan" or "late-plan" or "threshold" or "memory" or "node" or "integrity";
 
     /// <summary>Takes the number of this moment.</summary>
     public void Take(int count)

@@ -31,11 +31,22 @@ internal static class PlanPhrases
         : $"Overdue: the overload was predicted for {zone.When(plan.UsefulUntil, now)}."
             + (plan.ReassessedAt is { } at ? $" The time over the limit was recomputed at {zone.When(at, now)}." : "");
 
+    /// <summary>Why a plan would not run when chosen, or not in time; null if it would.</summary>
+    public static string? Timing(PlanEta? eta, DisplayZone zone, DateTimeOffset now)
+    {
+        var sentences = eta is null ? [] : new[] { PlanEtaText.Late(eta, now, at => zone.When(at, now)), PlanEtaText.Delay(eta) };
+        return sentences.Any(sentence => sentence is not null) ? zone.InText(string.Join(' ', sentences.OfType<string>()), now) : null;
+    }
+
+    /// <summary>Null unless an overload comes before the plan will have run.</summary>
+    public static string? Late(PlanSummary plan, DisplayZone zone, DateTimeOffset now) =>
+        plan.LateFor is null ? null : Timing(plan.Eta, zone, now);
+
     /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
     public static string? Remaining(PlanSummary plan, ClusterTerms terms)
     {
-        // The measurement overrules the prediction.
-        if (plan.Promise is { Verdict: PromiseVerdict.Kept })
+        // The measurement overrules the prediction. What a late plan leaves is a matter of its time, and is said so.
+        if (plan.Promise is { Verdict: PromiseVerdict.Kept } || plan.LateFor is not null)
         {
             return null;
         }

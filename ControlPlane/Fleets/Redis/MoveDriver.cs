@@ -5,14 +5,16 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Election;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
 internal sealed class MoveDriver(
     RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, Prober prober, KeySampler keys, RedisOptions options,
-    TimeProvider time, LeaseTerm? term = null)
+    PlanGates gates, TimeProvider time, LeaseTerm? term = null)
 {
     private readonly MoveMeter meter = new(client, time);
 
@@ -29,10 +31,12 @@ internal sealed class MoveDriver(
 
         await FollowAsync(view);
         var measured = await meter.TakeAsync();
+        var gate = await GateAsync(gates, fleet.Ledger!, cancellation);
         var schedule = await fleet.UpdateAsync((ledger, _) =>
         {
             var next = new JobScheduler(ledger, view, fleet.Policy, measured, Estimate)
             {
+                WhyHeld = gate,
                 TrendOf = TrendOf,
                 SampledBytesOf = keys.SampledBytesOf,
                 RoundTripOf = server => prober.Since(server.Id, view.At - RoundTrips.Kept)?.MeanMs,
@@ -42,6 +46,13 @@ internal sealed class MoveDriver(
         prober.Watch(schedule.Ledger.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }), cancellation);
         await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
         return await meter.StartAsync(schedule.Measure, cancellation);
+    }
+
+    /// <inheritdoc cref="JobScheduler.WhyHeld"/>
+    public static async Task<Func<SlotMove, string?>> GateAsync(PlanGates gates, Ledger ledger, CancellationToken cancellation)
+    {
+        var verdictOf = await gates.ForQueueAsync(ledger.Open.Where(move => move.IsQueued).Select(move => move.PlanHash), cancellation);
+        return move => verdictOf(move.PlanHash, new Move(move.Number, move.Segment, move.From, move.To, 0, move.Bytes, "")).Reason;
     }
 
     private ClientTrend? TrendOf(Server server, DateTimeOffset start, bool isSource) =>

@@ -140,9 +140,9 @@ internal sealed partial class RedisFleetDriver(
         }
     }
 
-    /// <summary>Null if no move needs a poll of its own: a halt or a pause can last for hours.</summary>
+    /// <summary>Null if no move needs a poll of its own: a freeze or a pause can last for hours.</summary>
     private TimeSpan? MovePace() => fleet.Ledger is not { } ledger ? null : ledger.Open
-        .Where(m => m.IsRunning || (ledger.Record.Halt is null && !m.Paused))
+        .Where(m => m.IsRunning || (!m.Progress.IsHeld && !m.Paused))
         .Min(m => (TimeSpan?)(m.IsQueued && m.Progress.WaitingFor is not null ? WaitTick : MoveTick));
 
     private bool IsJobDue() => MovePace() == MoveTick && !fleet.Ledger!.Jobs.Any();

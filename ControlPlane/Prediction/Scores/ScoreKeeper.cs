@@ -17,7 +17,7 @@ namespace ShardConsole.ControlPlane.Prediction.Scores;
 /// </summary>
 internal sealed class ScoreKeeper(
     IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, HistoryStore history, ModelClock clock,
-    Func<CancellationToken, Task<Plan?>> newestOpenPlan)
+    Func<CancellationToken, Task<(Plan Plan, PlanEta Eta)?>> newestOpenPlan)
 {
     /// <summary>However slow forecasts come, none is steered by that is older than this, model minutes.</summary>
     private const double MostMinutes = 360;
@@ -51,7 +51,7 @@ internal sealed class ScoreKeeper(
         }
     }
 
-    /// <summary>The same after the newest plan that is proposed, approved, scheduled or running; null where there is none.</summary>
+    /// <summary>The same with the newest open plan, from the time at which it will have run; null where there is none.</summary>
     public ScoreBoard? AfterPlan => afterPlan;
 
     /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
@@ -85,10 +85,12 @@ internal sealed class ScoreKeeper(
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         newest = InputOf(map) is { } measured ? Score(WithObservedPrices(measured), settings.Now.Scoring) : null;
-        var plan = await newestOpenPlan(cancellation);
-        afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
+        afterPlan = await newestOpenPlan(cancellation) is var (plan, eta) && newest is { } now ? Under(now, plan, eta) : null;
         Refreshed?.Invoke();
     }
+
+    private ScoreBoard? Under(ScoreBoard now, Plan plan, PlanEta eta) => InputOf(now.Map) is not { } input ? null : StagedScores.Join(eta.PerStep(
+        now.Field.Starts, done => Scorer.Under(now, input with { Map = After(now.Map, plan.Part(done)) }, settings.Now.Scoring)));
 
     // What a segment's load is taken to be where no forecast speaks for it: the hour before now, read again when a bucket is over.
     private async Task ReadRecentAsync(CancellationToken cancellation)

@@ -26,7 +26,8 @@ internal static class ActionTally
         }
 
         var hasMoved = plan.Moves.Any(row => MoveOutcome.HasMoved(row.Outcome));
-        return !hasMoved && plan.Moves.Any(plan.IsCancelled) ? PlanState.Halted : PlanState.Done;
+        var hasLapsed = plan.Moves.Any(row => row.Outcome == MoveOutcome.NotBegun);
+        return hasLapsed || (!hasMoved && plan.Moves.Any(plan.IsCancelled)) ? PlanState.Halted : PlanState.Done;
     }
 
     private static string Label(StoredPlan plan, PlanMoveRow row) => row.Outcome switch

@@ -14,6 +14,7 @@ internal static class ApprovalRegistration
         .AddSingleton<EpisodeMonitor>().AddSingleton<PlanningInputs>().AddSingleton<PromiseMonitor>().AddSingleton<IPromises>(p => p.GetRequiredService<PromiseMonitor>())
         .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
         .AddSingleton<ISettingsDesk, SettingsDesk>()
-        .AddSingleton<Func<CancellationToken, Task<Plan?>>>(p => stop => p.GetRequiredService<PlanStore>().NewestOpenAsync(stop))
-        .AddSingleton<CurrentFindings>().AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
+        .AddSingleton<Func<CancellationToken, Task<(Plan, PlanEta)?>>>(p => async stop =>
+            await p.GetRequiredService<PlanStore>().NewestOpenAsync(stop) is { } plan ? (plan.Plan, p.GetRequiredService<CurrentFindings>().EtaOf(plan)) : null)
+        .AddSingleton<PlanGates>().AddSingleton<CurrentFindings>().AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
 }

@@ -28,7 +28,7 @@ internal sealed partial class CourseDesk(PlanningInputs inputs, SettingsStore se
     {
         lock (door)
         {
-            var kept = all.Find(k => k.Plan == plan.Summary.Id);
+            var kept = all.Find(k => k.Plan == plan.Summary.Id && k.Etag == plan.Etag);
             if (working.IsCompleted && (kept is null || time.GetElapsedTime(kept.At) > (9 * kept.Took > Patience ? 9 * kept.Took : Patience)))
             {
                 working = Task.Run(() => WorkAsync(plan, kept?.Courses));
@@ -53,7 +53,7 @@ internal sealed partial class CourseDesk(PlanningInputs inputs, SettingsStore se
         lock (door)
         {
             all.RemoveAll(k => k.Plan == plan.Summary.Id);
-            all.Add(new Kept(plan.Summary.Id, before, time.GetTimestamp(), time.GetElapsedTime(begun)));
+            all.Add(new Kept(plan.Summary.Id, plan.Etag, before, time.GetTimestamp(), time.GetElapsedTime(begun)));
             all.RemoveRange(0, Math.Max(0, all.Count - MostKept));
         }
     }
@@ -74,11 +74,12 @@ internal sealed partial class CourseDesk(PlanningInputs inputs, SettingsStore se
         {
             LeadersStay = input.LeadersStay, Excluded = input.Excluded, Constraints = input.Constraints,
         };
+        var eta = plan.Summary.Eta ?? PlanEta.Immediate(Enumerable.Range(1, plan.Plan.ActionCount), input.Now);
         return await ComputeThreads.RunAsync(
-            () => CourseRun.Of(input, map => ScoreKeeper.After(map, plan.Plan), until, inForce.Scoring, inForce.Planning, reacting, CancellationToken.None), CancellationToken.None);
+            () => CourseRun.Of(input, map => eta.PerStep(input.Scores.Field.Starts, done => ScoreKeeper.After(map, plan.Plan.Part(done))), until, inForce.Scoring, inForce.Planning, reacting, CancellationToken.None), CancellationToken.None);
     }
 
-    private sealed record Kept(string Plan, PlanCourses? Courses, long At, TimeSpan Took);
+    private sealed record Kept(string Plan, string Etag, PlanCourses? Courses, long At, TimeSpan Took);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not compute the projections of plan {Plan}")]
     private static partial void Failed(ILogger logger, string plan, Exception exception);

@@ -26,10 +26,13 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// plan too.
 /// </summary>
 internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock,
-    IScalingStatus scaling, IAccessPatterns patterns, DrainPlans drainPlans)
+    IScalingStatus scaling, IAccessPatterns patterns, DrainPlans drainPlans, PlanCheck check)
 {
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
+
+    /// <summary>The reasons that a refused revert names.</summary>
+    private const int MaxFailures = 3;
 
     private readonly SemaphoreSlim one = new(1, 1);
     private readonly Dictionary<string, int> looksOver = [];
@@ -160,13 +163,24 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}; only a plan that has run can be reverted.", done.Id);
         }
 
+        if (done.Moves.Any(m => m.Outcome is null))
+        {
+            return new Outcome("conflict", $"Plan {done.Id[..4]} still has moves in flight. Revert it when they have ended.", done.Id);
+        }
+
         if (back.Count + leaders.Count + replicas.Count == 0)
         {
             return new Outcome("conflict", $"Plan {done.Id[..4]} has nothing to revert: it moved nothing, what it moved has moved again, or the former nodes are down.", done.Id);
         }
 
         var plan = PlanOf(state, back, $"Reverts plan {done.Id[..4]}", replicas, transfers: leaders);
-        await plans.ProposeAsync(plan, FindingsOf(plan) with { Reverts = done.Id, MadeFrom = done.Id }, by, cancellation);
+        var findings = FindingsOf(plan) with { Reverts = done.Id, MadeFrom = done.Id };
+        if (await check.FailuresAsync(new StoredPlan(plan.Hash, PlanState.Proposed, 0, plan, findings, null, [], []), cancellation) is [_, ..] failures)
+        {
+            return new Outcome("conflict", $"Plan {done.Id[..4]} cannot be reverted now: {string.Join("; ", failures.Take(MaxFailures))}.", done.Id);
+        }
+
+        await plans.ProposeAsync(plan, findings, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 

@@ -42,6 +42,9 @@ internal sealed class PlanCheck(
         var alive = state.Nodes.Where(n => n.IsServing).Concat(PlanWaits.Awaited(plan, state)).Select(n => n.Id).ToHashSet();
         var underWay = await inputs.UnderWayAsync(plan.Id, cancellation);
 
+        // A revert uses the retained copies, or waits until they are dropped.
+        underWay = [.. underWay.Where(move => plan.Reverts is null || !move.HasArrived)];
+
         // By the limits in force, as the plan was made: who changes one and approves the plan that follows would be told that it is stale.
         var board = scores.Current;
         if (plan.Findings.Basis is { IsUrgent: true } && board is not null)
@@ -57,12 +60,12 @@ internal sealed class PlanCheck(
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
 
         // A drain cannot wait for a manual plan.
-        var reserved = plan.Plan.Kind is PlanKinds.Manual or PlanKinds.Membership ? [] : await inputs.ReservationsAsync(cancellation);
+        var reserved = plan.Plan.Kind is PlanKinds.Manual or PlanKinds.Membership ? [] : await inputs.ReservationsAsync(plan.Id, cancellation);
         List<string> failures =
         [
             .. PlanPreconditionCheck.Failures(
                     plan.Plan, state.Map, alive, peaks, underWay, begun, [.. inputs.ConstraintsOf(null), .. reserved])
-                .Select(f => Named(f, state)),
+                .Select(f => NodeNames.In(f, state)),
             .. board is not null && plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual)
                 ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
@@ -98,14 +101,6 @@ internal sealed class PlanCheck(
         var found = await ComputeThreads.RunUrgentAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
         return findings => findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
     }
-
-    /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>
-    public string? WhyForbidden(StoredPlan plan, int number) =>
-        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(inputs.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State)
-        : fleet.State.AdviceOnly is null ? PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, number, fleet.State) : null;
-
-    /// <summary>Words of the planner's rules, which know nodes by their ids alone, with the names that people know.</summary>
-    public static string Named(string words, FleetState state) => state.Nodes.Aggregate(words, (text, node) => text.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));
 
     /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for the hours ahead. One caller at a time.</summary>
     public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)

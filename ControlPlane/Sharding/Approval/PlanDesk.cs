@@ -2,8 +2,6 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -17,6 +15,7 @@ internal sealed class PlanDesk(
     CurrentFindings current, TermsSource terms) : IPlanDesk, IPlanBench
 {
     private readonly ManualPlans manual = new(fleet, inputs, plans, settings, terms);
+    private readonly PlanApprover approver = new(plans, inputs, check, current, settings, fleet, clock);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<PlanSummary>> ListAsync(CancellationToken cancellation) =>
@@ -54,13 +53,11 @@ internal sealed class PlanDesk(
         manual.MakeAsync(request, null, cancellation);
 
     /// <inheritdoc/>
-    public async Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
-        StartLimit.Problem(startAt, clock.GetUtcNow(), $"{startAt:u}") is { } problem
-            ? new Outcome("invalid", $"startAt: {problem}")
-            : await ApproveAsync(id, etag, startAt, inItsTime: false, by, reason, cancellation);
+    public Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
+        ScheduleAsync(id, etag, PlanTiming.At, startAt, by, reason, cancellation);
 
-    // In its own time it counts as scheduled even where its time has come, as long as one of its moves is still to wait for its start.
-    private async Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, bool inItsTime, Actor by, string reason, CancellationToken cancellation)
+    /// <inheritdoc/>
+    public async Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, etag, cancellation);
         if (plan is null)
@@ -68,142 +65,16 @@ internal sealed class PlanDesk(
             return refusal!;
         }
 
-        if (fleet.State is not { AnsweredAt: not null, Map.SegmentCount: > 0 })
-        {
-            return new Outcome("unavailable", "The cluster has not responded yet, so the plan cannot be checked. Try again in a few seconds.", plan.Id);
-        }
-
-        var now = clock.GetUtcNow();
-        var start = startAt is null || (inItsTime && startAt < now) ? now : startAt.Value;
-        var hasLaterActions = plan.Plan.Moves.Any(m => m.StartAt > now) || plan.Plan.Transfers.Any(t => t.StartAt > now);
-        var to = start > now || (inItsTime && hasLaterActions) ? PlanState.Scheduled : PlanState.Approved;
-        if (!PlanStates.MayFollow(plan.State, to))
-        {
-            return await ConflictAsync(plan, to, cancellation);
-        }
-
-        // A node that is down is a reason to postpone a plan, so a new time needs no check. The plan is checked when it starts.
-        var wasScheduled = plan.State == PlanState.Scheduled;
-        var obstacle = wasScheduled && start > now ? null : await WhyInvalidAsync(plan, now, cancellation);
-        if ((obstacle ?? await RequireSecondPersonAsync(plan, by, reason, now, cancellation)) is { } outcome)
-        {
-            return outcome;
-        }
-
-        if (wasScheduled)
-        {
-            reason = $"start changed from {plan.StartAt:u} to {(start > now ? start : now):u}{(reason.Length > 0 ? $": {reason}" : "")}";
-        }
-
-        if (!await plans.ChangeAsync(plan, to, now, by.Name, reason, start, cancellation))
-        {
-            return await ConflictAsync(plan, to, cancellation);
-        }
-
-        var done = to == PlanState.Scheduled ? $"Scheduled plan {plan.Id[..4]} for {start:u}." : $"Approved plan {plan.Id[..4]}.";
-        var late = $" The plan is overdue at its start: the overload was predicted for {plan.Findings.CrossesAt:u}.";
-        return new Outcome(null, plan.IsOverdue(start) ? done + late : done, plan.Id);
-    }
-
-    // A proposed plan that fails its preconditions becomes stale. A scheduled one keeps its time, by which they may hold again.
-    private async Task<Outcome?> WhyInvalidAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
-    {
-        if (check.AwaitsMeasurement(plan))
-        {
-            return PlanCheck.NotMeasured;
-        }
-
-        var name = plan.Id[..4];
-        if (await check.FailuresAsync(plan, cancellation) is { Count: > 0 } failures)
-        {
-            var drift = string.Join("; ", failures);
-            if (plan.State == PlanState.Scheduled)
-            {
-                return new Outcome("conflict", $"Plan {name} cannot start now: {drift}. It stays scheduled for {plan.StartAt:u}.", plan.Id);
-            }
-
-            await plans.ChangeAsync(plan, PlanState.Stale, now, "precondition check", drift, null, cancellation);
-            return new Outcome("stale", $"Plan {name} is no longer valid: {drift}. Recompute it, or make a new plan.", plan.Id);
-        }
-
-        if (MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan) is { Accepted: false } loss)
-        {
-            return new Outcome("fewer-copies", $"Plan {name} would lower the redundancy of slots. {loss.Reason} Fix that first, "
-                + $"or accept it on the plan's page or with: shardconsole plans accept-fewer-copies {name} --reason TEXT", plan.Id);
-        }
-
-        return null;
-    }
-
-    // Null if this person may decide. Under two-person approval, the first person's decision is only stored as a request.
-    private async Task<Outcome?> RequireSecondPersonAsync(
-        StoredPlan plan, Actor by, string reason, DateTimeOffset now, CancellationToken cancellation)
-    {
-        if (AutoApply.WhyFourEyes(FourEyesRules.For(settings.Now.Values, by.Person), plan.Facts) is not { } why)
-        {
-            return null;
-        }
-
-        var name = plan.Id[..4];
-        if (plan.RequestedBy is null)
-        {
-            return await plans.RequestAsync(plan, by, reason, now, cancellation)
-                ? new Outcome(null, $"Requested approval of plan {name} by a second person ({why}).", plan.Id)
-                : new Outcome("changed", $"Plan {name} has changed. Reload it and try again.", plan.Id);
-        }
-
-        var action = plan.State == PlanState.Scheduled ? "change its start" : "approve it";
-        var refusal = $"Plan {name} needs two-person approval ({why}). {by.Person} requested it, so another person must {action}.";
-        return PersonName.Same(plan.RequestedBy, by.Person) ? new Outcome("second-person", refusal, plan.Id) : null;
-    }
-
-    // The planner suggests a start for its own plans. A manual plan has none, and takes the trough of the newest forecast.
-    private async Task<DateTimeOffset?> LowestLoadAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
-    {
-        if (!plan.IsManual)
-        {
-            return plan.Findings.SuggestedStart ?? now;
-        }
-
-        return await inputs.InputAsync(settings.Now.Scoring, null, cancellation) is { Scores.Reactive: null } input
-            ? Schedule.Trough(Evaluation.Of(input))
-            : null;
+        var isLater = when is PlanTiming.Window or PlanTiming.Trough || startAt > clock.GetUtcNow();
+        return await approver.ApproveAsync(plan, when, startAt, by, reason, cancellation)
+            ?? await ConflictAsync(plan, isLater ? PlanState.Scheduled : PlanState.Approved, cancellation);
     }
 
     /// <inheritdoc/>
-    public async Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation)
+    public async Task<StartPreview> PreviewStartAsync(string id, PlanTiming when, DateTimeOffset? startAt, CancellationToken cancellation)
     {
-        if (when == PlanTiming.At)
-        {
-            return await ApproveAsync(id, etag, startAt, by, reason, cancellation);
-        }
-
-        var now = clock.GetUtcNow();
-        if (when == PlanTiming.Window)
-        {
-            if (WindowCalendar.WhyClosed(settings.Now.Values.Windows) is { } closed)
-            {
-                return new Outcome("no-window", $"{Show.Sentence(closed)}.");
-            }
-
-            if (WindowCalendar.Next(settings.Now.Values.Windows, now) is not { } next)
-            {
-                return new Outcome("no-window", $"No maintenance window opens within {WindowCalendar.HorizonDays} days. Add one in the settings, or give a start time.");
-            }
-
-            // Also where it is open already: the plan is that window's, and keeps to it.
-            startAt = WindowCalendar.AfterFreeze(settings.Now.Values.Windows, next.Span.Start) is var begun && begun < next.Start ? begun : next.Start;
-        }
-        else if (when == PlanTiming.Trough && await plans.FindAsync(id, cancellation) is { } plan)
-        {
-            startAt = await LowestLoadAsync(plan, now, cancellation);
-            if (startAt is null)
-            {
-                return new Outcome("no-trough", "There is no forecast yet, or a freeze window covers all of it. Give a start time.");
-            }
-        }
-
-        return await ApproveAsync(id, etag, when == PlanTiming.Now ? null : startAt, when == PlanTiming.Trough, by, reason, cancellation);
+        var (plan, refusal) = await OpenAsync(id, null, cancellation);
+        return plan is null ? new StartPreview(null, refusal) : await approver.PreviewAsync(plan, when, startAt, cancellation);
     }
 
     /// <inheritdoc/>
@@ -296,16 +167,24 @@ internal sealed class PlanDesk(
     public async Task<Outcome> StopAsync(string id, string? etag, string by, string reason, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, etag, cancellation);
-        return plan is null ? refusal!
-            : plan.State != PlanState.Running ? new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State}; only a running plan can be stopped. A plan that has not started can be rejected.", plan.Id)
-            : await ChangeAsync(plan, PlanState.Halted, "Stopped", by, reason, cancellation);
+        if (plan is not { State: PlanState.Running })
+        {
+            return refusal ?? new Outcome("conflict", $"Plan {plan!.Id[..4]} is {plan.State}; only a running plan can be stopped. A plan that has not started can be rejected.", plan.Id);
+        }
+
+        var stopped = await ChangeAsync(plan, PlanState.Halted, "Stopped", by, reason, cancellation);
+        return stopped.Done && plan.InFlight(fleet.State) is > 0 and var moves
+            ? stopped with { Detail = $"{stopped.Detail} Cancelling {Show.Of(moves, "move")} in flight; one that commits first still completes." }
+            : stopped;
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> UnscheduleAsync(string id, string by, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
-        return plan is null ? refusal! : await ChangeAsync(plan, PlanState.Proposed, "Unscheduled", by, "unscheduled", cancellation);
+        return plan is null ? refusal!
+            : plan.State == PlanState.Approved ? new Outcome("conflict", $"Plan {plan.Id[..4]} is Approved, not Scheduled. Reject it to keep it from starting.", plan.Id)
+            : await ChangeAsync(plan, PlanState.Proposed, "Unscheduled", by, "unscheduled", cancellation);
     }
 
     /// <inheritdoc/>

@@ -79,6 +79,9 @@ internal sealed record PlanFindings(
     /// <summary>Hash of the resize whose primaries this plan fills or drains.</summary>
     public string? PartOf { get; init; }
 
+    /// <summary>Of its latest approval; null before the first, and in plans that version 0.5 or older approved.</summary>
+    public ApprovalTerms? Terms { get; init; }
+
     /// <summary>What the rollout or the resize last waited for; null if it was making progress.</summary>
     public PlanWait? Wait { get; init; }
 

@@ -71,7 +71,7 @@ internal sealed class PlanMaker(
 
                 if (Enumerable.Range(1, plan.ActionCount).SelectMany(n => PlanPreconditionCheck.Forbidden(plan, n, input.Scores.Map, new PlanConstraints(input.Constraints))).FirstOrDefault() is { } forbidden)
                 {
-                    return new Outcome("invalid", $"drop: {PlanCheck.Named(forbidden, fleet.State)}.");
+                    return new Outcome("invalid", $"drop: {NodeNames.In(forbidden, fleet.State)}.");
                 }
 
                 var findings = PlanFindings.Of(result, "", input.Now) with

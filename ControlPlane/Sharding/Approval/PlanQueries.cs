@@ -14,7 +14,7 @@ internal static class PlanQueries
     private const int MaxResizes = 20;
 
     /// <summary>The newest open plan that has actions of its own, which a resize has not.</summary>
-    public static async Task<Plan?> NewestOpenAsync(this PlanStore plans, CancellationToken cancellation)
+    public static async Task<StoredPlan?> NewestOpenAsync(this PlanStore plans, CancellationToken cancellation)
     {
         if (!await plans.HasAnyAsync(PlanStates.Open, cancellation))
         {
@@ -27,7 +27,7 @@ internal static class PlanQueries
                     || p.State == (byte)PlanState.Scheduled || p.State == (byte)PlanState.Running)
                 .Where(p => p.Moves.Count > 0).OrderByDescending(p => p.MadeAt).ThenBy(p => p.Hash).Take(1),
             cancellation);
-        return found.SingleOrDefault()?.Plan;
+        return found.SingleOrDefault();
     }
 
     /// <summary>Plans that were stopped or have failed, and of which an action has not ended yet, oldest first.</summary>
@@ -75,11 +75,13 @@ internal static class PlanQueries
         this PlanStore plans, SettingsValues settings, DateTimeOffset now, CancellationToken cancellation)
     {
         var budgeted = settings.Policies.Where(policy => policy.MaxBytesPerDay is not null).Select(policy => policy.Name).ToList();
-        if (budgeted.Count == 0)
-        {
-            return null;
-        }
+        return budgeted.Count == 0 ? null : await plans.SpentByAsync(budgeted, now, cancellation);
+    }
 
+    /// <summary>The bytes that each of some policies has approved in the last 24 hours.</summary>
+    public static async Task<Dictionary<string, long>> SpentByAsync(
+        this PlanStore plans, List<string> budgeted, DateTimeOffset now, CancellationToken cancellation)
+    {
         var (since, actors) = (now.AddDays(-1), budgeted.ConvertAll(name => StoredPlan.PolicyPrefix + name));
         var approved = await plans.QueryAsync(all => all.Where(p => p.Log.Any(l => l.At > since && actors.Contains(l.By))), cancellation);
         return budgeted.ToDictionary(

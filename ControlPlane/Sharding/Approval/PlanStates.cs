@@ -8,7 +8,7 @@ internal static class PlanStates
     private static readonly Dictionary<PlanState, PlanState[]> Next = new()
     {
         [PlanState.Proposed] = [PlanState.Approved, PlanState.Scheduled, PlanState.Rejected, PlanState.Stale, PlanState.Expired],
-        [PlanState.Approved] = [PlanState.Running, PlanState.Stale, PlanState.Rejected, PlanState.Failed],
+        [PlanState.Approved] = [PlanState.Running, PlanState.Stale, PlanState.Rejected, PlanState.Failed, PlanState.Proposed],
         [PlanState.Scheduled] =
         [
             PlanState.Running, PlanState.Scheduled, PlanState.Approved, PlanState.Stale, PlanState.Rejected, PlanState.Proposed,

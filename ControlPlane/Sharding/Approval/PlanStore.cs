@@ -166,31 +166,40 @@ internal sealed class PlanStore(
     }
 
     /// <summary>Changes the state; false when the plan is no longer as <paramref name="seen"/>, or the state may not follow.</summary>
+    /// <param name="terms">Of an approval. They are stored in the same transaction.</param>
     public async Task<bool> ChangeAsync(
-        StoredPlan seen, PlanState to, DateTimeOffset at, string by, string reason, DateTimeOffset? startAt, CancellationToken cancellation)
+        StoredPlan seen, PlanState to, DateTimeOffset at, string by, string reason, DateTimeOffset? startAt, CancellationToken cancellation,
+        ApprovalTerms? terms = null)
     {
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == seen.Id, cancellation);
-        if (row is null || row.Version != seen.Version || !PlanStates.MayFollow((PlanState)row.State, to))
-        {
-            return false;
-        }
-
-        // Off the schedule the start that was found for it counts again.
-        row.StartAt = to == PlanState.Proposed ? PlanRecord.Contents(row).Findings.SuggestedStart : startAt ?? row.StartAt;
-
-        row.Held = null;
-        var entry = Change(db, row, to, at, by, reason);
+        await findingsGate.WaitAsync(cancellation);
         try
         {
-            await SaveAsync(db, [entry], cancellation);
+            await using var db = await dbs.CreateDbContextAsync(cancellation);
+            var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == seen.Id, cancellation);
+            if (row is null || row.Version != seen.Version || !PlanStates.MayFollow((PlanState)row.State, to))
+            {
+                return false;
+            }
+
+            // Off the schedule the start that was found for it counts again.
+            row.StartAt = to == PlanState.Proposed ? PlanRecord.Contents(row).Findings.SuggestedStart : startAt ?? row.StartAt;
+            if (terms is not null && PlanRecord.Contents(row) is { Damage: null, Findings: var findings })
+            {
+                row.Findings = JsonSerializer.Serialize(findings with { Terms = terms, Wait = null }, PlanRecord.Json);
+            }
+
+            row.Held = null;
+            await SaveAsync(db, [Change(db, row, to, at, by, reason)], cancellation);
+            return true;
         }
         catch (DbUpdateConcurrencyException)
         {
             return false;
         }
-
-        return true;
+        finally
+        {
+            findingsGate.Release();
+        }
     }
 
     /// <summary>Marks a plan as done from any state, because its slots were moved outside ShardConsole. False if it has changed meanwhile.</summary>
@@ -272,7 +281,7 @@ internal sealed class PlanStore(
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == plan.Id, cancellation);
-        if (row is null || row.Held == held)
+        if (row is null || row.Held == held || row.State != (byte)plan.State)
         {
             return;
         }

@@ -12,7 +12,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Builds a plan's timeline from the histories of load and map, the latest forecast and the stored plans.</summary>
 internal sealed class PlanTimelines(
-    PlanStore plans, IFleet fleet, IHistoryReader history, IMapHistory maps, ScoreKeeper scores, ModelClock clock) : IPlanTimelines
+    PlanStore plans, IFleet fleet, IHistoryReader history, IMapHistory maps, ScoreKeeper scores, CurrentFindings current, ModelClock clock)
+    : IPlanTimelines
 {
     private static readonly TimeSpan LeadIn = TimeSpan.FromHours(2);
     private static readonly TimeSpan LeadOut = TimeSpan.FromHours(3);
@@ -45,9 +46,10 @@ internal sealed class PlanTimelines(
         var follow = hotSpot.IsNode ? await history.ReadAsync(LoadMetric.FollowerCpu, from, to, step, cancellation) : lead;
 
         var done = own.Select(c => c.Number);
-        var pending = plan.Moves.Where(m => m.Outcome is null).Select(m => m.Number);
+        var eta = plan.State.IsEnded() ? PlanEta.Immediate(plan.Moves.Where(m => m.Outcome is null).Select(m => m.Number), now)
+            : current.EtaOf(plan);
         var forecast = end > now && board?.Field.SegmentCount == state.Map.SegmentCount
-            ? LoadOf(hotSpot, state, board, isCurrent: true)!.Forecast(plan.Plan, state.Map, done, pending, board.Field, now, end) : [];
+            ? LoadOf(hotSpot, state, board, isCurrent: true)!.Forecast(plan.Plan, state.Map, done, eta, board.Field, now, end) : [];
         var timeline = maps.Timeline;
         return new PlanTimeline(load.Measured(plan.Plan, timeline, changes, lead, follow, now), forecast, own.FirstOrDefault()?.At)
         {

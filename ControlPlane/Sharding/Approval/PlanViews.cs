@@ -18,13 +18,13 @@ internal static class PlanViews
         var comfortZone = settings.Scoring.ComfortZone;
         var hotNodes = Nodes(f.Nodes.Where(n => n.Before > comfortZone || n.After > comfortZone), fleet);
         var hotSpots = PlanHotSpots.Of(plan, hotNodes, comfortZone, fleet);
-        var wait = PlanWaits.Of(plan, fleet, now);
+        var wait = PlanWaits.Of(plan, fleet, settings.Values, now);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanStalls.Seconds(plan.Plan, fleet, settings.Planning),
             f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
-            plan.State == PlanState.Proposed ? AutoApply.Decide(settings.Values, plan.Facts, now).Verdict : f.PolicyVerdict,
+            plan.State == PlanState.Proposed ? PolicyVerdict(plan, settings.Values, now) : f.PolicyVerdict,
             plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(plan.HasFailed),
             plan.State is PlanState.Stale or PlanState.Expired or PlanState.Failed or PlanState.Halted ? last?.Reason : null)
         {
@@ -36,10 +36,10 @@ internal static class PlanViews
             Replacements = plan.Plan.Replacements.Length,
             Resize = plan.Plan.Resize,
             PartOf = f.PartOf,
-            Held = plan.Held ?? (wait is { IsHold: true } ? wait.Detail : null),
+            Held = wait is { IsHold: true } || (plan.Held is not null && wait == f.Wait) ? wait?.Detail ?? plan.Held : null,
             Wait = wait,
             MovesCancelled = plan.Moves.Count(plan.IsCancelled),
-            DecidedBy = plan.Decisions.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
+            DecidedBy = plan.State != PlanState.Proposed && plan.Decisions.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
             RequestedBy = plan.RequestedBy,
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
@@ -58,9 +58,11 @@ internal static class PlanViews
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
             FourEyes = plan.State is PlanState.Proposed or PlanState.Scheduled ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
             MovesRolledBack = plan.Moves.Count(m => m.Outcome == MoveOutcome.RolledBack),
+            Eta = plan.Eta,
             Overdue = plan.IsOverdue(now),
             ReassessedAt = f.ReassessedAt,
             Reverts = plan.Reverts,
+            RetainedCopies = plan.Reverts is null || plan.State.IsEnded() ? 0 : plan.Plan.Moves.Count(m => ClusterMoves.Reversible(fleet.Migrations, m.Segment, m.To) is not null),
             Promise = f.Promise?.Promise,
             Purpose = plan.Reverts is not null ? PlanKinds.Revert : plan.Plan.Kind == PlanKinds.Membership && f.Only is not null ? PlanKinds.CoLocate : plan.Plan.Kind,
             HotSpots = hotSpots,
@@ -70,7 +72,8 @@ internal static class PlanViews
     /// <summary>A whole plan with its migrations.</summary>
     public static PlanDetail Detail(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
     {
-        var running = fleet.Migrations.Where(m => m.PlanHash == plan.Id).ToLookup(m => m.MoveNumber);
+        var running = fleet.Migrations.Where(m => m.PlanHash == plan.Id).Select(m => KeyValuePair.Create(m.MoveNumber, m))
+            .Concat(plan.MigrationsIn(fleet)).DistinctBy(m => m.Value.Id).ToLookup(m => m.Key, m => m.Value);
         var moves = plan.Plan.Moves.Select(move =>
         {
             var row = plan.Moves.FirstOrDefault(m => m.Number == move.Number);
@@ -90,6 +93,19 @@ internal static class PlanViews
             RefusedReplacements = [.. plan.Findings.RefusedReplacements.Select(r => new RefusedReplacement(r.Shard, NameOf(r.From), r.To is { } to ? NameOf(to) : null, r.Reason))],
             RefusedTransfers = [.. plan.Findings.RefusedTransfers.Select(r => new RefusedTransfer(r.Shard, NameOf(r.From), NameOf(r.To), r.Reason))],
         };
+    }
+
+    // A policy approves only what the planner proposes by itself, and does not overrule an operator who has unscheduled a plan.
+    private static string PolicyVerdict(StoredPlan plan, SettingsValues settings, DateTimeOffset now)
+    {
+        var verdict = AutoApply.Decide(settings, plan.Facts, now);
+        if (!verdict.Approves || (plan.RequestedBy is null && plan.Approval is null))
+        {
+            return verdict.Verdict;
+        }
+
+        var cause = plan.Approval is null ? "a person requested it" : "its earlier approval was withdrawn or has lapsed";
+        return $"the plan is within the bounds of policy \"{verdict.Policy}\", but {cause}, so a person must approve";
     }
 
     // A warning ends once its remedy is applied. A guessed load stays one, since the plan was made on it.

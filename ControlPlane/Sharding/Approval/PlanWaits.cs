@@ -9,8 +9,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Finds what a plan waits for, from its state, from what the rollout has recorded and from what the cluster shows.</summary>
 internal static class PlanWaits
 {
-    /// <summary>Null if the plan is making progress or has ended.</summary>
-    public static PlanWait? Of(StoredPlan plan, FleetState fleet, DateTimeOffset now)
+    /// <summary>Null if the plan is making progress or has ended. The gate is asked now, so the answer never lags a decision.</summary>
+    public static PlanWait? Of(StoredPlan plan, FleetState fleet, SettingsValues settings, DateTimeOffset now)
     {
         if (plan.State.IsEnded())
         {
@@ -32,8 +32,22 @@ internal static class PlanWaits
             return new(PlanWaitKind.ClusterUnreachable, "no node of the cluster responds");
         }
 
-        return plan.Findings.Wait ?? InMigrations(plan, fleet) ?? InReplicaChanges(plan, fleet);
+        if (Of(new StartGate(fleet, settings, now, plan.Mandate).ForPlan) is { } closed)
+        {
+            return closed.Kind == PlanWaitKind.RebalancingPaused ? closed : closed.WithInFlight(plan.InFlight(fleet));
+        }
+
+        return plan.Findings.Wait is { IsOfGate: false } recorded ? recorded : InMigrations(plan, fleet) ?? InReplicaChanges(plan, fleet);
     }
+
+    /// <summary>Null if the gate is open.</summary>
+    public static PlanWait? Of(GateVerdict verdict) => verdict switch
+    {
+        GateVerdict.Hold hold => hold.Wait,
+        GateVerdict.Lapsed lapse => new(PlanWaitKind.Approval, $"the approval has lapsed: {lapse.Why}"),
+        GateVerdict.Expired expiry => new(PlanWaitKind.Approval, $"the plan {expiry.Why}"),
+        _ => null,
+    };
 
     /// <summary>
     /// The nodes that a fill waits for. It would only be proposed again if it went stale, until others have taken over their replicas.
@@ -52,7 +66,7 @@ internal static class PlanWaits
 
     private static PlanWait? InMigrations(StoredPlan plan, FleetState fleet)
     {
-        var open = ClusterMoves.OfPlan(fleet.Migrations, plan.Id);
+        var open = plan.MigrationsIn(fleet);
         var waits = plan.Moves.Where(row => row.Outcome is null && open.ContainsKey(row.Number))
             .Select(row => Of(open[row.Number])).ToList();
         return waits.Contains(null) ? null : waits.MaxBy(wait => wait!.IsHold);
@@ -61,7 +75,7 @@ internal static class PlanWaits
     private static PlanWait? Of(MigrationStatus migration) => migration switch
     {
         { Paused: true } => new(PlanWaitKind.MigrationPaused, $"migration {migration.Id} is paused; resume or cancel it"),
-        { WaitingFor: { } cause } => new(PlanWaitKind.MigrationBlocked, cause),
+        { WaitingFor: { } cause, IsHeld: false } => new(PlanWaitKind.MigrationBlocked, cause),
         { Phase: not MigrationPhase.Preparing } => null,
         { NotBeforeUnixMs: > 0 } => new(PlanWaitKind.RetryDelay, $"move {migration.MoveNumber} waits for attempt {migration.Attempt}"),
         _ => new(PlanWaitKind.MigrationQueued, "the cluster has queued the moves"),

@@ -20,7 +20,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Gathers the planner's input from the cluster, the scores, the settings and the stored plans.</summary>
 internal sealed class PlanningInputs(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
-    ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes)
+    ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes, CurrentFindings current)
 {
     /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
     public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)
@@ -67,7 +67,7 @@ internal sealed class PlanningInputs(
             ReplicasChanging = state.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
                 .Select(c => c.Group.Shard).ToHashSet(),
             Excluded = state.Draining.ToHashSet(),
-            Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(cancellation)],
+            Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(null, cancellation)],
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
             Until = scaling.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
             Only = only?.ToHashSet(),
@@ -123,28 +123,34 @@ internal sealed class PlanningInputs(
     }
 
     /// <summary>
-    /// A pin for each open manual plan, which keeps the planner from moving its segments first. One that is only proposed gives way
-    /// on a full node.
+    /// A pin for each open manual plan and each late one, which keeps the planner from moving its segments first. One that is only
+    /// proposed gives way on a full node.
     /// </summary>
-    public async Task<IReadOnlyList<PlanConstraint>> ReservationsAsync(CancellationToken cancellation)
+    /// <param name="but">The plan that is being checked; otherwise null.</param>
+    public async Task<IReadOnlyList<PlanConstraint>> ReservationsAsync(string? but, CancellationToken cancellation)
     {
         var state = fleet.State;
         bool IsFull(ShardId shard) => episodes.Log.Of(state.Find(state.LeaderOf(shard))?.Member.Name) is { Load: >= PlanLimits.Full };
         return
         [
             .. from plan in await plans.InAsync(PlanStates.Open, cancellation)
-               where plan.IsManual && !(plan.State == PlanState.Proposed && plan.Plan.Moves.Any(move => IsFull(move.From)))
+               where plan.Id != but && (plan.IsManual || IsLate(plan))
+               where !(plan.State == PlanState.Proposed && plan.Plan.Moves.Any(move => IsFull(move.From)))
                let segments = plan.Plan.Moves.Select(move => move.Segment).ToHashSet()
-               select new PlanConstraint($"manual plan {plan.Id[..4]}", ConstraintKind.Pin, segments, new HashSet<NodeId>()),
+               let name = $"{(plan.IsManual ? "manual" : "scheduled")} plan {plan.Id[..4]}"
+               select new PlanConstraint(name, ConstraintKind.Pin, segments, new HashSet<NodeId>()),
         ];
     }
 
-    /// <summary>The moves that run, and those that approved plans will start, except low-priority and distant manual ones.</summary>
+    /// <summary>The moves that run, and those that approved plans will start, except low-priority, late and distant ones.</summary>
     /// <param name="but">The plan whose moves are left out.</param>
     public async Task<IReadOnlyList<MoveUnderWay>> UnderWayAsync(string? but, CancellationToken cancellation)
     {
-        var running = ClusterMoves.UnderWay(fleet.State.Migrations, but).ToList();
-        var waiting = (await GoingAsync(cancellation)).Where(plan => plan.Id != but).SelectMany(plan => plan.Plan.Moves
+        // The queue of a Valkey or Redis Cluster also holds the moves of a late plan.
+        var going = (await GoingAsync(cancellation)).ToList();
+        var migrations = fleet.State.Migrations.Where(m => !m.IsHeld || going.Exists(plan => plan.Id == m.PlanHash));
+        var running = ClusterMoves.UnderWay([.. migrations], but).ToList();
+        var waiting = going.Where(plan => plan.Id != but).SelectMany(plan => plan.Plan.Moves
             .Where(move => plan.Moves.Any(row => row.Number == move.Number && row.MigrationId == 0 && row.Outcome is null))
             .Select(move => new MoveUnderWay(move.Segment, move.From, move.To)));
 
@@ -158,7 +164,19 @@ internal sealed class PlanningInputs(
         .Concat((state.HotKeys ?? []).Select(key => new HotKeyOf(new SegmentId((ushort)key.Segment), key.Key, key.ShareOfSegment)));
 
     private async Task<IEnumerable<StoredPlan>> GoingAsync(CancellationToken cancellation) =>
-        (await plans.InAsync(PlanStates.Going, cancellation)).Where(plan => !plan.IsLowPriority && !IsDistant(plan));
+        (await plans.InAsync(PlanStates.Going, cancellation)).Where(plan => !plan.IsLowPriority && !IsDistant(plan) && !IsLate(plan));
+
+    // A pause delays any other plan as well, and the planner replaces a policy's plan itself once an overload overtakes it.
+    private bool IsLate(StoredPlan plan)
+    {
+        var now = clock.GetUtcNow();
+        if (plan.State == PlanState.Proposed || plan.IsLowPriority || plan.IsScheduledByPolicy(now) || fleet.State.Halted)
+        {
+            return false;
+        }
+
+        return current.EtaOf(plan) is { LateFor: not null } eta && eta.Start > now + EtaEstimate.Grace;
+    }
 
     // A manual plan may be weeks away. If it counted as done, it would hide the overloads before its start from the planner.
     private bool IsDistant(StoredPlan plan)

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
@@ -20,6 +21,9 @@ internal sealed record StoredPlan(
     /// <summary>Hashes of the stored JSON.</summary>
     public (ulong Plan, ulong Findings) Digest { get; init; }
 
+    /// <summary>Set by <see cref="CurrentFindings"/> while the plan is open.</summary>
+    public PlanEta? Eta { get; init; }
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
     /// <summary>Its main finding is an overload that no forecast showed, or a saturated node.</summary>
@@ -38,6 +42,18 @@ internal sealed record StoredPlan(
     public string? ApprovedByPerson =>
         Findings.PartOf is null && Approval?.By is { } by
         && !by.StartsWith(PolicyPrefix, StringComparison.Ordinal) ? by : null;
+
+    /// <summary>The name of the policy that approved it; null if none did.</summary>
+    public string? ApprovedByPolicy => PolicyOf(Approval?.By);
+
+    /// <summary>What the gate judges. The resize that it may be a part of is taken to stand; <see cref="PlanGates"/> reads that.</summary>
+    public Mandate Mandate => new(Plan, State, StartAt, Terms, Facts) { Resize = Findings.PartOf is null ? null : Mandate.Direct() };
+
+    /// <summary>Earlier versions stored only who approved.</summary>
+    public ApprovalTerms Terms => Findings.Terms ?? new ApprovalTerms
+    {
+        Policy = ApprovedByPolicy is { } name && Plan.Kind != SteeringPlanner.Kind ? new(name, Findings.Confidence, GainMinutes, 0) : null,
+    };
 
     /// <summary>What policies decide by.</summary>
     public PolicyFacts Facts =>
@@ -67,6 +83,10 @@ internal sealed record StoredPlan(
     public string? Reverts =>
         Findings.Reverts ?? (Plan.Reason.StartsWith("Takes back plan ", StringComparison.Ordinal) ? Findings.MadeFrom : null);
 
+    /// <summary>The policy that acts under a name; null if the name is a person's.</summary>
+    public static string? PolicyOf(string? actor) =>
+        actor?.StartsWith(PolicyPrefix, StringComparison.Ordinal) == true ? actor[PolicyPrefix.Length..] : null;
+
     /// <inheritdoc cref="PlanSummary.Overdue"/>
     public bool IsOverdue(DateTimeOffset now)
     {
@@ -80,8 +100,9 @@ internal sealed record StoredPlan(
         return (Log.FirstOrDefault(l => l.State == PlanState.Running)?.At ?? (State.IsEnded() ? null : now)) >= due;
     }
 
-    public OpenPlan AsOpen(DateTimeOffset now) => new(
-        Id, State, Plan, State == PlanState.Scheduled && StartAt > now && Log[^1].By.StartsWith(PolicyPrefix, StringComparison.Ordinal));
+    public bool IsScheduledByPolicy(DateTimeOffset now) => State == PlanState.Scheduled && StartAt > now && ApprovedByPolicy is not null;
+
+    public OpenPlan AsOpen(DateTimeOffset now) => new(Id, State, Plan, IsScheduledByPolicy(now));
 
     /// <summary>Changes with every change of state.</summary>
     public string Etag => $"\"{Id[..8]}-{Version}\"";
@@ -89,6 +110,10 @@ internal sealed record StoredPlan(
     /// <summary>When an action that has not started is due; null if that is on approval, or as soon as there is capacity.</summary>
     public DateTimeOffset? DueOf(DateTimeOffset? planned) =>
         State == PlanState.Scheduled && !(OwnStartOf(planned) > StartAt) ? StartAt : OwnStartOf(planned);
+
+    /// <summary>An action's own start; null if it starts with the plan.</summary>
+    public DateTimeOffset? OwnStartOf(PlanMoveRow row) =>
+        OwnStartOf(Plan.TransferOf(row.Number)?.StartAt ?? Plan.Moves.ElementAtOrDefault(row.Number - 1)?.StartAt);
 
     /// <summary>
     /// An action's own start; null if it starts with the plan. Actions keep their planned starts while the plan is proposed, and if it was

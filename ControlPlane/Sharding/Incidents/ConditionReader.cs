@@ -23,7 +23,7 @@ internal sealed partial class ConditionReader(
     IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
     SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime,
     EpisodeStore episodes, AdvisoryReader advisories, ILogger<ConditionReader> log, ICapacityQueries capacity, IPromises promises,
-    IScalingStatus scaling, ConfigurationStatus configuration, ClientHistory clients)
+    IScalingStatus scaling, ConfigurationStatus configuration, ClientHistory clients, CurrentFindings findings)
 {
     /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
     private const int RecentSteps = 200;
@@ -115,6 +115,8 @@ internal sealed partial class ConditionReader(
         [
             .. scores.Newest is { } board ? new LoadConditions(state, board, episodes.Log, relief, terms.Current, HotKeyOf).Find() : [],
             .. PlanConditions.OfPlans(known.Where(plan => !IsLeftToPolicy(plan)), state),
+            .. known.Where(plan => PlanStates.Going.Contains(plan.State))
+                .Select(plan => PlanConditions.OfUnrelieved(plan, findings.EtaOf(plan), state, clock.GetUtcNow())).OfType<Condition>(),
             .. current.Where(plan => plan.State == PlanState.Failed).Select(_ => AdvisoryConditions.OfFailedPlan()),
             .. relief.IsGrowthPlanned || relief.IsGrowing ? [] : ofSize,
         ];

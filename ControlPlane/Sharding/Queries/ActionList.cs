@@ -16,30 +16,31 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>"Action required": the incidents that need a person, the waiting plans and the notices.</summary>
 internal sealed class ActionList(
     IncidentMonitor incidents, IFleet fleet, IDbContextFactory<ControlPlaneDb> databases, SettingsStore settings, PlanningOptions planning,
-    ModelClock clock, TimeProvider realTime, CurrentFindings? current = null)
+    ModelClock clock, TimeProvider realTime, PlanStore plans, CurrentFindings current)
 {
     private const int MaxPlans = 5;
 
     public async Task<IReadOnlyList<NeedsYou>> ReadAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
-        var proposed = await db.Plans.AsNoTracking().Where(plan => plan.State == (byte)PlanState.Proposed)
-            .OrderByDescending(plan => plan.MadeAt).Take(MaxPlans).ToListAsync(cancellation);
+        var open = (await plans.InAsync(PlanStates.Open, cancellation)).Reverse().ToLookup(plan => plan.State == PlanState.Proposed);
+        var (state, now) = (fleet.State, clock.GetUtcNow());
         return
         [
             .. incidents.ActionItems,
-            .. proposed.Where(WaitsForPerson).Select(plan => PlanNeed.Of(plan, fleet.State, planning, clock.GetUtcNow(), current)),
+            .. open[true].Take(MaxPlans).Where(WaitsForPerson).Select(plan => PlanNeed.Of(current.Of(plan), state, planning, now)),
+            .. open[false].Select(plan => PlanConditions.OfUnrelieved(plan, current.EtaOf(plan), state, now)).OfType<Condition>()
+                .Take(MaxPlans).Select(late => late.ToItem() with { Kind = PlanNeed.LateKind }),
             .. (await NoticesAsync(db, cancellation)).Select(notice => notice.ToItem()),
         ];
     }
 
-    private bool WaitsForPerson(PlanRow plan)
+    private bool WaitsForPerson(StoredPlan plan)
     {
-        var mayBeApproved = plan.RequestedBy is null && plan.MadeAt > clock.Ago(PlanConditions.PolicyTime)
+        var mayBeApproved = plan.RequestedBy is null && plan.Plan.MadeAt > clock.Ago(PlanConditions.PolicyTime)
             && settings.Now.Values.Policies.Any(policy => policy.Enabled);
-        var stored = PlanRecord.Read(plan);
-        var isForLater = fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(stored, settings.Now.Values, clock.GetUtcNow());
-        return !mayBeApproved && !isForLater && !stored.IsLowPriority;
+        var isForLater = fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(plan, settings.Now.Values, clock.GetUtcNow());
+        return !mayBeApproved && !isForLater && !plan.IsLowPriority;
     }
 
     // These have no hold and send no message, so they are looked up only when the list is read.

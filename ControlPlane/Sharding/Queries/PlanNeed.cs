@@ -1,7 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
@@ -11,25 +10,27 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>A plan that waits for a person, with what it does and what it is good for in one line.</summary>
 internal static class PlanNeed
 {
+    /// <summary>The kind of item for an approved plan that will not relieve its overload in time.</summary>
+    public const string LateKind = "late-plan";
+
     /// <summary>What is asked of a person.</summary>
-    public static NeedsYou Of(PlanRow row, FleetState state, PlanningOptions planning, DateTimeOffset now, CurrentFindings? current)
+    public static NeedsYou Of(StoredPlan stored, FleetState state, PlanningOptions planning, DateTimeOffset now)
     {
-        var (plan, findings, damage) = PlanRecord.Contents(row);
+        var (plan, findings, damage) = (stored.Plan, stored.Findings, stored.Damage);
         if (damage is not null)
         {
-            return new NeedsYou("plan", $"Reject plan {row.Hash[..4]}", Show.Sentence(damage), Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", null);
+            return new NeedsYou("plan", $"Reject plan {stored.Id[..4]}", Show.Sentence(damage), Urls.Plan(stored.Id[..4]), $"Review plan {stored.Id[..4]}", null);
         }
 
         var work = plan.Resize is { } resize ? Show.Sentence(CapacityText.Of(resize)) : Actions(plan);
         var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanStalls.Seconds(plan, state, planning))}" : "";
-        findings = current?.Of(plan, findings) ?? findings;
         var advice = plan.Resize is null ? state.AdviceOnly : null;
         var title = advice is null ? "Approve plan" : state.NeedsAllowMoves ? "Allow moves to run plan" : "Review the advice of plan";
-        return new NeedsYou("plan", $"{title} {row.Hash[..4]}", $"{work}{size}.{(row.UsefulUntil <= now ? "" : Gain(findings))} {advice}".TrimEnd(), Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
+        return new NeedsYou("plan", $"{title} {stored.Id[..4]}", $"{work}{size}.{(findings.CrossesAt <= now ? "" : Gain(findings))} {advice}".TrimEnd(), Urls.Plan(stored.Id[..4]), $"Review plan {stored.Id[..4]}", findings.CrossesAt)
         {
-            Plan = row.Hash,
+            Plan = stored.Id,
             IsAdvice = advice is not null,
-            StartAt = row.StartAt,
+            StartAt = stored.StartAt,
             PlannedUntil = findings.PlannedUntil,
         };
     }

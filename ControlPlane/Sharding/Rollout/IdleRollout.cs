@@ -1,7 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
@@ -20,8 +20,8 @@ internal static class IdleRollout
 
         // Moves start only after the last leader transfer.
         var transfers = open.FindAll(row => plan.Plan.TransferOf(row.Number) is not null);
-        var next = (transfers.Count > 0 ? transfers : open).MinBy(row => StartOf(plan, row) ?? now)!;
-        if (StartOf(plan, next) is { } start && start > now)
+        var next = (transfers.Count > 0 ? transfers : open).MinBy(row => plan.OwnStartOf(row) ?? now)!;
+        if (plan.OwnStartOf(next) is { } start && start > now)
         {
             return PlanWait.ForStart($"move {next.Number}", start);
         }
@@ -31,8 +31,9 @@ internal static class IdleRollout
             return new(PlanWaitKind.LeaderTransfer, $"the new leader of {transfer.Shard} has not taken over yet");
         }
 
-        var segment = plan.Plan.Moves.ElementAtOrDefault(next.Number - 1)?.Segment;
-        if (state.Migrations.FirstOrDefault(m => m.Segment == segment && m.Phase.IsCommitted() && !m.Phase.IsEnded()) is { } last)
+        if (plan.Plan.Moves.ElementAtOrDefault(next.Number - 1) is { } move
+            && ClusterMoves.Retaining(state.Migrations, move.Segment) is { } last
+            && (plan.Reverts is null || ClusterMoves.Reversible(state.Migrations, move.Segment, move.To) is null))
         {
             return new(PlanWaitKind.RollbackWindow, $"the rollback window of migration {last.Id} has to end first");
         }
@@ -45,8 +46,4 @@ internal static class IdleRollout
         var isBusy = state.Migrations.Any(m => m.Phase.TakesPlace());
         return isBusy ? new(PlanWaitKind.ConcurrencyLimit, "other migrations use the concurrency slots of the cluster or of a node") : null;
     }
-
-    /// <summary>An action's own start; null if it starts with the plan.</summary>
-    public static DateTimeOffset? StartOf(StoredPlan plan, PlanMoveRow row) =>
-        plan.OwnStartOf(plan.Plan.TransferOf(row.Number)?.StartAt ?? plan.Plan.Moves.ElementAtOrDefault(row.Number - 1)?.StartAt);
 }

@@ -1,13 +1,16 @@
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
 /// <summary>What a person or a program may do with running migrations. The cluster decides; everything is audited, refusals too.</summary>
-internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk, IDisposable
+internal sealed class RolloutDesk(IFleet fleet, PlanGates gates, AuditTrail audit) : IRolloutDesk, IDisposable
 {
     private readonly SemaphoreSlim one = new(1, 1);
 
@@ -22,7 +25,7 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
             MoveChange.Finish => ("retention-ended", $"Ended the rollback window of migration {migration}."),
             _ => ("migration-cancelled", $"Cancelled migration {migration}."),
         };
-        var answer = await fleet.ChangeMoveAsync(migration, change, by, reason, cancellation);
+        var answer = (change == MoveChange.Rollback ? WhyNoRollback(migration) : null) ?? await fleet.ChangeMoveAsync(migration, change, by, reason, cancellation);
         var outcome = await DoneAsync(answer, by, action, $"{migration}", reason, done, cancellation);
         return change == MoveChange.Rollback && answer.Accepted ? outcome with { Id = $"{answer.Id}" } : outcome;
     }
@@ -30,7 +33,8 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
     /// <inheritdoc/>
     public async Task<Outcome> LeadAsync(ShardId shard, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation)
     {
-        var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation));
+        var refusal = from == to ? null : WhyNotNow(Mandate.Direct(transfer: new LeaderTransfer(1, shard, from, to, 0, reason)), "leader transfer");
+        var answer = await fleet.WithReplicas(async r => refusal ?? await r.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation));
         return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is taking over as leader of {shard}. If it is down or behind, it takes over once it has caught up.", cancellation);
     }
 
@@ -68,6 +72,26 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
 
     /// <inheritdoc/>
     public void Dispose() => one.Dispose();
+
+    // The cluster itself answers for a migration that is unknown, or that is being rolled back already.
+    private FleetAnswer? WhyNoRollback(ulong migration) =>
+        fleet.State.Migrations.FirstOrDefault(m => m.Id == migration) is { RolledBackBy: 0 } done && done.Phase.IsCommitted()
+            ? WhyNotNow(Mandate.Direct(new Move(1, done.Segment, done.To, done.From, 0, 0, "")), "rollback")
+            : null;
+
+    private FleetAnswer? WhyNotNow(Mandate request, string what)
+    {
+        var verdict = gates.Of(request).ForAction(1);
+        var (refusal, remedy) = verdict switch
+        {
+            GateVerdict.Forbidden => (FleetRefusal.Constraint, " Disable that constraint first."),
+            GateVerdict.Hold { Wait.Kind: PlanWaitKind.FreezeWindow } => (FleetRefusal.Freeze, " Wait for its end, or disable it."),
+            GateVerdict.Hold { Wait.Kind: PlanWaitKind.RebalancingPaused } => (FleetRefusal.Halted, " Resume it first."),
+            GateVerdict.Hold { Wait.Kind: PlanWaitKind.AdviceOnly } => (FleetRefusal.Unsupported, ""),
+            _ => (FleetRefusal.Unavailable, ""),
+        };
+        return verdict.Reason is { } why ? FleetAnswer.Refuse(refusal, $"The {what} cannot start: {why.TrimEnd('.')}.{remedy}") : null;
+    }
 
     private static string? Problem(MigrationLimits limits) =>
         limits.MaxConcurrentMoves is < 1 or > 64 ? $"maxConcurrentMoves: {limits.MaxConcurrentMoves} is outside 1..64."

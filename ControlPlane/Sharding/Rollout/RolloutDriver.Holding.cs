@@ -1,47 +1,21 @@
-using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
 /// <summary>What keeps a plan, or one of its actions, from beginning: for now, or for good.</summary>
 internal sealed partial class RolloutDriver
 {
-    /// <summary>Why nothing of a plan may begin now; null when it may. It is looked at anew each turn, so what waits goes on by itself.</summary>
-    private PlanWait? WhyHeld(StoredPlan plan)
+    /// <summary>Why the cluster is not ready for a plan that the gate lets pass; null if it is.</summary>
+    private PlanWait? WhyNotReady(StoredPlan plan)
     {
         var state = fleet.State;
         var values = settings.Now.Values;
-        if (state.AdviceOnly is { } why && plan.Plan.Resize?.ByOwner != true)
-        {
-            return new(PlanWaitKind.AdviceOnly, $"the plan is advice only. {why}");
-        }
-
-        if (state.Halted)
-        {
-            return new(PlanWaitKind.RebalancingPaused, $"rebalancing is paused by {state.HaltedBy}");
-        }
-
-        if (WindowCalendar.Open(values.Windows, WindowKind.Freeze, clock.GetUtcNow()) is { } freeze)
-        {
-            return new(PlanWaitKind.FreezeWindow, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}");
-        }
-
-        // Without the zone it is unknown whether the plan was scheduled for that window.
-        if (plan.StartAt is not null && WindowCalendar.WhyClosed(values.Windows) is { } closed)
-        {
-            return new(PlanWaitKind.MaintenanceWindow, closed);
-        }
-
-        if (plan.StartAt is { } at && WindowCalendar.BegunAt(values.Windows, at) is { } own && own.End <= clock.GetUtcNow()
-            && WindowCalendar.Open(values.Windows, WindowKind.Maintenance, clock.GetUtcNow()) is null)
-        {
-            var next = WindowCalendar.Next(values.Windows, clock.GetUtcNow());
-            return new(PlanWaitKind.MaintenanceWindow, $"maintenance window {own.Rule.Name} has closed; {(next is { } later ? $"the plan resumes at {later.Start:u}" : "no further window is scheduled: stop the plan, or add a window")}");
-        }
 
         // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
         // A manual plan waits before its start too, since no planner would replace it.
@@ -87,17 +61,52 @@ internal sealed partial class RolloutDriver
         await plans.HoldAsync(plan, hold?.Detail, clock.GetUtcNow(), By, cancellation);
     }
 
-    private bool HasCome(StoredPlan plan, PlanMoveRow row) => !(IdleRollout.StartOf(plan, row) > clock.GetUtcNow());
+    /// <summary>How an action ends that the gate will not let start; null if it may start, now or later.</summary>
+    private static string? OutcomeOf(GateVerdict verdict) => verdict switch
+    {
+        GateVerdict.Forbidden forbidden => $"{MoveOutcome.Refused}: {forbidden.Why}",
+        GateVerdict.Lapsed => MoveOutcome.NotBegun,
+        _ => null,
+    };
+
+    /// <summary>Cancels a queued migration that will never start. The reason is the move's outcome, which thus survives a restart.</summary>
+    private async Task MaybeWithdrawAsync(MigrationStatus migration, StartGate start, PlanMoveRow row, CancellationToken cancellation)
+    {
+        if (migration.Phase == MigrationPhase.Preparing && OutcomeOf(start.ForAction(row.Number)) is { } outcome)
+        {
+            // After a refusal the next turn asks again, or finds that the migration has begun.
+            _ = await fleet.ChangeMoveAsync(migration.Id, MoveChange.Cancel, By, outcome, cancellation);
+        }
+    }
+
+    private static string? WithdrawnAs(MigrationStatus migration) =>
+        ClusterMoves.WhyCancelled(migration) is { } reason && migration.Log.Any(entry => entry is { Phase: MigrationPhase.Aborting, By: By })
+        && (reason == MoveOutcome.NotBegun || reason.StartsWith(MoveOutcome.Refused, StringComparison.Ordinal)) ? reason : null;
+
+    /// <summary>Asks the gate again just before a start, because a turn takes time in which an operator may decide.</summary>
+    private async Task<Predicate<PlanMoveRow>> MayStartAsync(StoredPlan plan, CancellationToken cancellation)
+    {
+        var start = await gates.OfAsync(await plans.FindAsync(plan.Id, cancellation) ?? plan, cancellation);
+        return row => start.ForAction(row.Number) is GateVerdict.Open;
+    }
+
+    private bool HasCome(StoredPlan plan, PlanMoveRow row) => !(plan.OwnStartOf(row) > clock.GetUtcNow());
 
     /// <summary>
     /// Ends an action that has not begun and should not any more: a plan may run for hours, and meanwhile operators forbid things and forecasts change. False: nothing is against it.
     /// </summary>
     /// <param name="isDue">It would begin as soon as it has a place; until then it is not judged by its load.</param>
-    private async Task<bool> SpareAsync(StoredPlan plan, PlanMoveRow row, bool isDue, CancellationToken cancellation)
+    private async Task<bool> SpareAsync(StoredPlan plan, PlanMoveRow row, StartGate start, bool isDue, CancellationToken cancellation)
     {
-        if (check.WhyForbidden(plan, row.Number) is { } forbidden)
+        if (OutcomeOf(start.ForAction(row.Number)) is { } outcome)
         {
-            await EndAsync(plan, row, $"refused: {forbidden}", cancellation);
+            await EndAsync(plan, row, outcome, cancellation);
+            return true;
+        }
+
+        if (fleet.State.AdviceOnly is null && PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, row.Number, fleet.State) is { } changed)
+        {
+            await EndAsync(plan, row, $"{MoveOutcome.Refused}: {changed}", cancellation);
             return true;
         }
 

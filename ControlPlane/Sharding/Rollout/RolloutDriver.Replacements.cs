@@ -18,7 +18,7 @@ internal sealed partial class RolloutDriver
         var id = new MoveId(plan.Id, replacement.Number);
         switch (ReplacementSteps.Next(state, replacement, row.MigrationId))
         {
-            case ReplacementStep.Begin when mayBegin:
+            case ReplacementStep.Begin when mayBegin && (await MayStartAsync(plan, cancellation))(row):
                 await BeginReplacementAsync(plan, row, replacement, id, cancellation);
                 break;
             case ReplacementStep.Wait:

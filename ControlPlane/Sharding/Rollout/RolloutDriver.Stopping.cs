@@ -14,7 +14,7 @@ internal sealed partial class RolloutDriver
     private async Task WindDownAsync(StoredPlan plan, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var known = ClusterMoves.OfPlan(state.Migrations, plan.Id);
+        var known = plan.MigrationsIn(state);
         var (by, reason) = plan.Log.FirstOrDefault(l => l.State == plan.State) is { } stop
             ? (stop.By, $"Plan {plan.Id[..4]} {(plan.State == PlanState.Failed ? "failed" : "was stopped")}: {stop.Reason}") : (By, "The plan was stopped");
         foreach (var row in plan.Moves.Where(m => m.Outcome is null))

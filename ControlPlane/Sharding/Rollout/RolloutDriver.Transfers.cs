@@ -19,7 +19,7 @@ internal sealed partial class RolloutDriver
         var id = new MoveId(plan.Id, transfer.Number);
         if (row.StartedAt is null)
         {
-            if (mayBegin)
+            if (mayBegin && (await MayStartAsync(plan, cancellation))(row))
             {
                 await BeginTransferAsync(plan, row, transfer, id, cancellation);
             }

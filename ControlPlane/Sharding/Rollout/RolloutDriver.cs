@@ -1,9 +1,9 @@
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
-using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -19,7 +19,7 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 /// however often it is asked; it also holds the limits and the halt, so here nothing is counted twice.
 /// </summary>
 internal sealed partial class RolloutDriver(
-    PlanStore plans, PlanCheck check, IFleet fleet, SettingsStore settings, Func<double> clientP99Ms, RolloutOptions options, ModelClock clock, TimeProvider realTime, ILogger<RolloutDriver> log,
+    PlanStore plans, PlanCheck check, PlanGates gates, IFleet fleet, SettingsStore settings, Func<double> clientP99Ms, RolloutOptions options, ModelClock clock, TimeProvider realTime, ILogger<RolloutDriver> log,
     LeaseTerm? term = null) : BackgroundService
 {
     /// <summary>Name under which the rollout acts.</summary>
@@ -34,7 +34,7 @@ internal sealed partial class RolloutDriver(
     private readonly Dictionary<MoveId, int> missing = [];
 
     // Moves that were started and that the fleet's snapshot may not show yet.
-    private readonly List<(string Plan, Move Move)> started = [];
+    private readonly List<(string Plan, Move Move, ulong Migration)> started = [];
     private bool hasPlans;
 
     /// <inheritdoc/>
@@ -86,17 +86,23 @@ internal sealed partial class RolloutDriver(
 
     private async Task MaybeBeginAsync(StoredPlan plan, CancellationToken cancellation)
     {
-        var now = clock.GetUtcNow();
-        if (plan.StartAt > now)
+        var (now, verdict) = (clock.GetUtcNow(), (await gates.OfAsync(plan, cancellation)).ForPlan);
+        if (verdict is GateVerdict.Lapsed lapse)
         {
+            // Leader balancing and the moves of a resize have no approval that a person could renew.
+            var next = plan.Plan.Kind == SteeringPlanner.Kind || plan.Findings.PartOf is not null ? PlanState.Stale : PlanState.Proposed;
+            await plans.ChangeAsync(plan, next, now, By, PlanWaits.Of(lapse)!.Detail, null, cancellation);
             return;
         }
 
-        var values = settings.Now.Values;
-        if (plan.State == PlanState.Scheduled && plan.StartAt is { } due && WindowCalendar.Open(values.Windows, WindowKind.Freeze, now) is null
-            && now - WindowCalendar.AfterFreeze(values.Windows, due) > TimeSpan.FromMinutes(values.ExpireMinutes))
+        if (verdict is GateVerdict.Expired expiry)
         {
-            await plans.ChangeAsync(plan, PlanState.Expired, now, By, $"could not start within {values.ExpireMinutes:0} min of the scheduled time", null, cancellation);
+            await plans.ChangeAsync(plan, PlanState.Expired, now, By, expiry.Why, null, cancellation);
+            return;
+        }
+
+        if (plan.StartAt > now)
+        {
             return;
         }
 
@@ -106,7 +112,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
-        if (WhyHeld(plan) is { } held)
+        if ((PlanWaits.Of(verdict) ?? WhyNotReady(plan)) is { } held)
         {
             await HoldAsync(plan, held, cancellation);
             return;
@@ -126,18 +132,25 @@ internal sealed partial class RolloutDriver(
     /// <summary>What moves now: what the cluster shows, and what was started and is not shown yet.</summary>
     private RolloutPlaces Places(FleetState state)
     {
-        var shown = state.Migrations.Select(m => (m.PlanHash, m.MoveNumber)).ToHashSet();
-        return new RolloutPlaces(
-            state.Migrations.Where(m => m.Phase.TakesPlace() && m.NotBeforeUnixMs == 0).Select(m => (m.From, m.To)).Concat(started.Where(s => !shown.Contains((s.Plan, s.Move.Number))).Select(s => (s.Move.From, s.Move.To))),
-            state.LeaderOf, state.Limits.MaxConcurrentMoves, settings.Now.Values.MovesPerNode, state.Limits.BatchSegments);
+        var (shown, ids) = (state.Migrations.Select(m => (m.PlanHash, m.MoveNumber)).ToHashSet(), state.Migrations.Select(m => m.Id).ToHashSet());
+        var moving = state.Migrations.Where(m => m.Phase.TakesPlace() && m is { NotBeforeUnixMs: 0, Phase: not MigrationPhase.RollingBack }).Select(m => (m.From, m.To))
+            .Concat(started.Where(s => !shown.Contains((s.Plan, s.Move.Number)) && !ids.Contains(s.Migration)).Select(s => (s.Move.From, s.Move.To)));
+        return RolloutPlaces.Of(moving, state, fleet.Capabilities, settings.Now.Values.MovesPerNode);
     }
 
     private async Task RunAsync(StoredPlan plan, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var held = WhyHeld(plan);
+        var start = await gates.OfAsync(plan, cancellation);
+        if (plan.Plan.Resize is not null && start.ForPlan is GateVerdict.Lapsed lapse)
+        {
+            await plans.ChangeAsync(plan, PlanState.Halted, clock.GetUtcNow(), By, PlanWaits.Of(lapse)!.Detail, null, cancellation);
+            return;
+        }
+
+        var held = PlanWaits.Of(start.ForPlan) ?? WhyNotReady(plan);
         await HoldAsync(plan, held, cancellation);
-        var known = ClusterMoves.OfPlan(state.Migrations, plan.Id);
+        var known = plan.MigrationsIn(state);
         var (moving, waiting, places) = (0, 0, Places(state));
 
         var replacing = plan.Moves.Count(m => m.Outcome is null && m.MigrationId != 0 && plan.Plan.ReplacementOf(m.Number) is not null);
@@ -153,7 +166,7 @@ internal sealed partial class RolloutDriver(
         {
             var isMove = row.Number <= plan.Plan.Moves.Length;
             var isDue = held is null && (isMove ? !leading && !installing && HasCome(plan, row) : plan.Plan.TransferOf(row.Number) is not null && HasCome(plan, row));
-            if (row is { StartedAt: null, MigrationId: 0 } && !known.ContainsKey(row.Number) && await SpareAsync(plan, row, isDue, cancellation))
+            if (row is { StartedAt: null, MigrationId: 0 } && !known.ContainsKey(row.Number) && await SpareAsync(plan, row, start, isDue, cancellation))
             {
                 continue;
             }
@@ -171,6 +184,7 @@ internal sealed partial class RolloutDriver(
             else if (known.TryGetValue(row.Number, out var migration))
             {
                 missing.Remove(new MoveId(plan.Id, row.Number));
+                await MaybeWithdrawAsync(migration, start, row, cancellation);
                 moving += await FollowAsync(plan, row, migration, cancellation) ? 1 : 0;
             }
             else if (row.MigrationId != 0)
@@ -233,13 +247,25 @@ internal sealed partial class RolloutDriver(
             return true;
         }
 
+        if (plan.State == PlanState.Running && migration.Base != 0 && ClusterMoves.HasFailed(migration))
+        {
+            var detail = $"rollback {migration.Id} failed, so the segment is copied: {ClusterMoves.WhyCancelled(migration)}";
+            (row.MigrationId, row.Phase, row.StartedAt) = (0, null, null);
+            await plans.SaveMoveAsync(row, new AuditEntry(By, "move-retried", $"move {row.Number}", detail, plan.Id), cancellation);
+            return true;
+        }
+
         row.MigrationId = (long)migration.Id;
 
         // That the former copy is dropped is noted by itself.
         row.Phase = (byte)(migration.Phase.IsCommitted() && fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : migration.Phase);
         var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? MoveOutcome.RolledBack
             : !fleet.Capabilities.RetainsCopies && migration.Log.Any(e => e.Phase == MigrationPhase.Cleaning) ? $"{MoveOutcome.Unconfirmed}: {migration.Log[^1].Reason}" : MoveOutcome.Cancelled;
-        if (outcome == MoveOutcome.Cancelled && ClusterMoves.IsCancelledByOperator(migration))
+        if (outcome == MoveOutcome.Cancelled && WithdrawnAs(migration) is { } withdrawn)
+        {
+            outcome = withdrawn;
+        }
+        else if (outcome == MoveOutcome.Cancelled && ClusterMoves.IsCancelledByOperator(migration))
         {
             await NoteCancelledAsync(plan, row, cancellation);
         }
@@ -283,6 +309,17 @@ internal sealed partial class RolloutDriver(
 
     private async Task StartAsync(StoredPlan plan, List<PlanMoveRow> rows, CancellationToken cancellation)
     {
+        var mayStart = rows.Count == 0 ? null : await MayStartAsync(plan, cancellation);
+        rows = rows.FindAll(row => mayStart!(row));
+        foreach (var row in rows.ToList())
+        {
+            if (await windows.TryRollBackAsync(plan, row, ApproverOf(plan), cancellation) is { } answer)
+            {
+                rows.Remove(row);
+                await NoteStartAsync(plan, row, answer, cancellation);
+            }
+        }
+
         if (rows.Count == 0)
         {
             return;
@@ -309,7 +346,7 @@ internal sealed partial class RolloutDriver(
         var id = new MoveId(plan.Id, move.Number);
         if (answer.Accepted)
         {
-            started.Add((plan.Id, move));
+            started.Add((plan.Id, move, answer.Id));
             await RecordStartAsync(plan, row, answer.Id, cancellation);
             return;
         }
@@ -343,19 +380,20 @@ internal sealed partial class RolloutDriver(
         row.Outcome = outcome;
         row.EndedAt = clock.GetUtcNow();
         started.RemoveAll(s => s.Plan == plan.Id && s.Move.Number == row.Number);
-        var action = outcome == MoveOutcome.Done || MoveOutcome.IsFailure(outcome) ? "move-ended" : outcome == MoveOutcome.RolledBack ? "move-rolled-back" : "move-spared";
+        var isFailure = MoveOutcome.IsFailure(outcome) && outcome != MoveOutcome.NotBegun;
+        var action = outcome == MoveOutcome.Done || isFailure ? "move-ended" : outcome == MoveOutcome.RolledBack ? "move-rolled-back" : "move-spared";
         var what = plan.Plan.TransferOf(row.Number) is { } t ? $"leadership of {t.Shard}" : plan.Plan.ReplacementOf(row.Number) is { } r ? $"replica of {r.Shard}" : $"migration {row.MigrationId}";
         var why = WhyCancelled(plan, row) is { } words ? $" ({words})" : "";
         var entry = new AuditEntry(By, action, $"move {row.Number}", $"{what}: {outcome}{why}", plan.Id);
 
         // A refused plan ends all its moves at once, and none of them has failed.
-        var hasFailed = MoveOutcome.IsFailure(outcome)
+        var hasFailed = isFailure
             && (plan.Plan.TransferOf(row.Number) is null ? row.MigrationId != 0 : row.StartedAt is not null);
         await plans.SaveMoveWithAsync(row, hasFailed ? [entry, entry with { Action = "move-failed" }] : [entry], cancellation);
     }
 
     private string? WhyCancelled(StoredPlan plan, PlanMoveRow row) =>
-        row.Outcome == MoveOutcome.Cancelled && ClusterMoves.OfPlan(fleet.State.Migrations, plan.Id).TryGetValue(row.Number, out var last) ? ClusterMoves.WhyCancelled(last) : null;
+        row.Outcome == MoveOutcome.Cancelled && plan.MigrationsIn(fleet.State).TryGetValue(row.Number, out var last) ? ClusterMoves.WhyCancelled(last) : null;
 
     private async Task FinishAsync(StoredPlan plan, CancellationToken cancellation)
     {
@@ -369,6 +407,7 @@ internal sealed partial class RolloutDriver(
         var why = bad.Count > 0 && WhyCancelled(ended, bad[0]) is { } words ? $": {words}" : "";
         var tally = ended.Tally();
         var reason = bad.Count > 0 ? $"{tally}: move {bad[0].Number} {bad[0].Outcome}{why}"
+            : ended.Findings.Wait is { Kind: PlanWaitKind.Approval } lapse && ended.FinalState() == PlanState.Halted ? $"{tally}: {lapse.Detail}"
             : spared.Count > 0 ? $"{tally}: move {spared[0].Number} {spared[0].Outcome}"
             : ended.Moves.Count > 1 && ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
         await plans.ChangeAsync(ended, ended.FinalState(), clock.GetUtcNow(), By, reason, null, cancellation);

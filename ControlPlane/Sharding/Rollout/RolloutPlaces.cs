@@ -1,4 +1,7 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
@@ -27,6 +30,22 @@ internal sealed class RolloutPlaces
         {
             pairs[pair] = pairs.GetValueOrDefault(pair) + 1;
         }
+    }
+
+    /// <summary>
+    /// Our nodes get only as many moves as they start at once, since their queue would go on without the gate, even without a control plane.
+    /// The queue of a Valkey or Redis Cluster is ours, and asks the gate before each job.
+    /// </summary>
+    public static RolloutPlaces Of(IEnumerable<(ShardId From, ShardId To)> moving, FleetState cluster, FleetCapabilities can, int movesPerNode)
+    {
+        var limits = cluster.Limits;
+        if (can.HasPrimaries)
+        {
+            return new(moving, cluster.LeaderOf, limits.MaxConcurrentMoves, movesPerNode, limits.BatchSegments);
+        }
+
+        var perNode = limits.MaxNodeMoves > 0 ? Math.Min(limits.MaxNodeMoves, movesPerNode) : movesPerNode;
+        return new(moving, cluster.LeaderOf, limits.MaxConcurrentMoves, perNode, Math.Min(limits.BatchSegments, MigrationLimits.CopyingSegments));
     }
 
     /// <summary>Takes a place for one more segment of a pair; false where there is none now.</summary>

@@ -95,12 +95,11 @@ internal sealed class MoveSteps(
                 ? await EndAsync(resize.Fail(reason), rules, cancellation) : new(resize, reason);
         }
 
-        // It gets the start of the resize, so that it keeps to the same maintenance window.
+        // It gets the start and the terms of the resize, so that it keeps to the same window.
         var next = resize with { Moves = found.Plan.Hash, Attempts = resize.Attempts + 1 };
         await journal.SaveAsync(journal.Record with { Active = next });
-        await plans.AddApprovedAsync(
-            found.Plan, found.Findings with { PartOf = plan.Id, MadeFrom = plan.Id, SuggestedStart = plan.StartAt }, ResizeDriver.By,
-            cancellation);
+        var findings = found.Findings with { PartOf = plan.Id, MadeFrom = plan.Id, SuggestedStart = plan.StartAt, Terms = plan.Terms };
+        await plans.AddApprovedAsync(found.Plan, findings, ResizeDriver.By, cancellation);
         return new(next, $"Plan {found.Plan.Hash[..4]} is moving the segments.");
     }
 

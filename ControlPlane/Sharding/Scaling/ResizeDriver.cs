@@ -16,7 +16,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// </summary>
 internal sealed partial class ResizeDriver(
     IFleet fleet, PlanStore plans, ScalingJournal journal, IResizeSteps steps, ScalingOptions options, SettingsStore settings,
-    ModelClock clock, TimeProvider realTime, ILogger<ResizeDriver> log)
+    PlanGates gates, ModelClock clock, TimeProvider realTime, ILogger<ResizeDriver> log)
 {
     /// <summary>The name under which a resize acts.</summary>
     public const string By = "scaling";
@@ -32,7 +32,7 @@ internal sealed partial class ResizeDriver(
         if (journal.Record.Active is not { } resize)
         {
             return (await plans.InAsync([PlanState.Running], cancellation)).FirstOrDefault(p => p.Plan.Resize is not null) is { } running
-                && await BeginAsync(running, cancellation);
+                && MayStep(running) && await BeginAsync(running, cancellation);
         }
 
         var plan = (await plans.FindAsync(resize.Plan, cancellation))!;
@@ -42,7 +42,7 @@ internal sealed partial class ResizeDriver(
         }
 
         // Servers that have left the cluster answer CLUSTERDOWN until they are stopped, and an owner cannot be paused.
-        if ((plan.Held is not null || fleet.State.Halted) && resize.Step is not (ResizeStep.Stopping or ResizeStep.Watching))
+        if (!MayStep(plan) && resize.Step is not (ResizeStep.Stopping or ResizeStep.Watching))
         {
             var isMarked = double.IsNaN(resize.StartSeconds) && realTime.GetUtcNow() - resize.Since < TimeSpan.FromSeconds(5);
             await (isMarked ? Task.CompletedTask : journal.SaveAsync(
@@ -68,6 +68,10 @@ internal sealed partial class ResizeDriver(
 
         return waitsFor is null;
     }
+
+    // After its plan has ended, a resize only cleans up, which needs no approval.
+    private bool MayStep(StoredPlan plan) => plan.Held is null
+        && gates.Of(plan.State.IsEnded() ? Mandate.Direct(resize: plan.Plan.Resize) : plan.Mandate).ForPlan is GateVerdict.Open;
 
     /// <summary>Null for a step with nothing to do.</summary>
     private string? Describe(Resize resize, PlanResize wanted) => resize switch

@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// <summary>Carries out <see cref="ResizeDecision"/>: it proposes, approves, withdraws and cancels resizes. One caller at a time.</summary>
 internal sealed class ResizeProposer(
     ResizeFactsReader reader, IResizeTrials trials, PlanStore plans, PlanDesk desk, ScalingJournal journal,
-    EstimateWorker estimates)
+    EstimateWorker estimates, CurrentFindings findings)
 {
     /// <summary>A scheduled scale-out that starts within this time stands in for one that is due.</summary>
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(5);
@@ -79,7 +79,7 @@ internal sealed class ResizeProposer(
         {
             // A provisioner's fault may pass in a moment, and says nothing about the need.
             await WithdrawAsync(situation.Facts.ProvisionerFault is null ? waiting : null, now, cancellation);
-            return isScheduled;
+            return isScheduled && resizes.Exists(plan => plan.State == PlanState.Scheduled && findings.EtaOf(plan).LateFor is null);
         }
 
         var proposal = ResizeProposal.Of(situation, decision, trial, estimates.IsGuessed, trials.Caveat);

@@ -54,7 +54,7 @@ internal sealed record MigrationOptions
     public int RetryDelayMs { get; init; } = 5000;
 
     /// <summary>Segments between the same two shards that are copied at once; those that are complete and wait for their cut-over are none of them.</summary>
-    public int CopyingSegments { get; init; } = 8;
+    public int CopyingSegments { get; init; } = Shared.Contracts.MigrationLimits.CopyingSegments;
 
     /// <summary>The same while the cluster has no clients, whose writes would go to both shards.</summary>
     public int IdleCopyingSegments { get; init; } = 32;

@@ -9,6 +9,7 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -149,12 +150,13 @@ internal sealed class ModelValkey : IModelCluster, IMemberControl, IDiagnosis, I
 
     private async Task MoveAsync(ClusterView view)
     {
+        var gate = await MoveDriver.GateAsync(services.GetRequiredService<PlanGates>(), fleet.Ledger!, default);
         var schedule = await fleet.UpdateAsync((ledger, _) =>
         {
             var followed = ledger.With(ledger.Jobs.SelectMany(job =>
                 new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, new(0, SizeOf(job[0].Job!.Slots).Keys)).Run().Moves));
             var sizes = followed.Open.ToDictionary(move => move.Id, move => SizeOf(move.Slots));
-            var next = new JobScheduler(followed, view, fleet.Policy, sizes, _ => 0).Run();
+            var next = new JobScheduler(followed, view, fleet.Policy, sizes, _ => 0) { WhyHeld = gate }.Run();
             return (next.Ledger, next);
         });
         foreach (var job in schedule.Ledger.Jobs.Select(moves => moves[0].Job!))

@@ -93,6 +93,12 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
     public Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
         Ask($"schedule {id[..4]} {etag} {when} by {by}: {reason}", id);
 
+    /// <summary>What a choice of start means; by default, the time that was chosen.</summary>
+    public StartPreview? Preview { get; set; }
+
+    public Task<StartPreview> PreviewStartAsync(string id, PlanTiming when, DateTimeOffset? startAt, CancellationToken cancellation) =>
+        Task.FromResult(Preview ?? new StartPreview(new PlanEta(startAt, [], startAt)));
+
     public Task<Outcome> EditAsync(string id, string? etag, IReadOnlyList<int> drop, IReadOnlyList<int> keep, Actor by, string reason, CancellationToken cancellation) =>
         Ask($"edit {id[..4]} {etag} drop {string.Join(' ', drop)} keep {string.Join(' ', keep)} by {by}: {reason}", "8f02" + id[4..]);
 

@@ -77,6 +77,18 @@ internal sealed class Evaluation
     public Evaluation With(IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers) =>
         With(transfers.Select(ChangeOf).Concat(moves.Select(ChangeOf)).OfType<Change>());
 
+    /// <summary>This placement with the scores of another in each step, to report on a plan that takes effect later.</summary>
+    public Evaluation Staged(IReadOnlyList<Evaluation> perStep)
+    {
+        var staged = new Evaluation(this);
+        foreach (var subject in Model.Subjects)
+        {
+            staged.scores[subject.Index] = new StepScores([.. perStep.Select((placement, step) => placement.Scores(subject)[step])]);
+        }
+
+        return staged;
+    }
+
     public Change? ChangeOf(Move move) =>
         Model.IndexOf(move.To) is >= 0 and var to && move.Segment.Value < owners.Length && owners[move.Segment.Value] is >= 0 and var from
         && from != to ? Change.Move(move.Segment.Value, from, to) : null;

@@ -30,24 +30,24 @@ internal sealed class CourseRun
 
     /// <summary>The three courses.</summary>
     /// <param name="input">Its scores have to rest on a forecast.</param>
-    /// <param name="withPlan">What the plan makes of a map.</param>
+    /// <param name="withPlan">What the plan makes of a map in each step.</param>
     /// <param name="until">Minutes over a limit are counted of the steps that begin before, as they are of a plan; null: of all.</param>
     /// <param name="reacting">The control step without a forecast.</param>
-    public static PlanCourses Of(PlanningInput input, Func<ShardMap, ShardMap> withPlan, DateTimeOffset? until, ScoringOptions scoring, PlanningOptions planning,
+    public static PlanCourses Of(PlanningInput input, Func<ShardMap, IReadOnlyList<ShardMap>> withPlan, DateTimeOffset? until, ScoringOptions scoring, PlanningOptions planning,
         IPaperPolicy reacting, CancellationToken cancellation)
     {
         var run = new CourseRun(input, scoring, until ?? DateTimeOffset.MaxValue, cancellation);
         var now = After(input.Scores.Map, input.UnderWay);
         var (after, paper) = (withPlan(now), run.Reactive(now, planning, reacting));
         return new PlanCourses(
-            input.Scores.ForecastAt ?? input.Now, input.Scores.Field.Starts, run.Follow(() => now),
-            run.Follow(() =>
+            input.Scores.ForecastAt ?? input.Now, input.Scores.Field.Starts, run.Follow(_ => now),
+            run.Follow(_ =>
             {
                 var map = paper.Map;
                 paper.Step();
                 return map;
             }),
-            run.Follow(() => after));
+            run.Follow(step => after[step]));
     }
 
     // Moves under way count as done, as in every plan.
@@ -62,14 +62,14 @@ internal sealed class CourseRun
         return map with { Owners = owners.ToImmutable() };
     }
 
-    private Course Follow(Func<ShardMap> next)
+    private Course Follow(Func<int, ShardMap> next)
     {
         var (sums, ticks, minutes) = (new double[ahead.StepCount], new int[ahead.StepCount], 0.0);
         for (var at = input.Now; at < End; at += Tick)
         {
             cancellation.ThrowIfCancellationRequested();
-            var (_, cpu, over) = Judge(next());
             var step = StepAt(at);
+            var (_, cpu, over) = Judge(next(step));
             sums[step] += cpu[step];
             ticks[step]++;
             minutes += ahead.Starts[step] < until ? over[step] * Tick.TotalMinutes : 0;

@@ -17,6 +17,9 @@ internal sealed class HeatmapOwners
     private readonly Dictionary<int, int> lastLeaders = [];
     private readonly List<string> nodeNames = [];
 
+    // An open plan counts only from the time at which it will have run.
+    private readonly MapPeriod[]? aheadPerColumn;
+
     public HeatmapOwners(HeatmapInput input)
     {
         view = input.View;
@@ -33,14 +36,21 @@ internal sealed class HeatmapOwners
         var planned = view.Mode == HeatmapMode.AfterPlan ? input.Plan?.Plan.Moves : null;
         moves = [.. (planned ?? []).Where(m => m.Segment.Value < input.Map.SegmentCount && input.Map.Find(m.To) is not null)];
         Moved = moves.Select(m => (int)m.Segment.Value).ToHashSet();
-        var after = current.Owners.ToBuilder();
-        foreach (var move in moves)
-        {
-            after[move.Segment.Value] = move.To;
-        }
-
-        Ahead = MapPeriod.Constant(current with { Owners = after.ToImmutable() });
+        Ahead = After(moves);
+        aheadPerColumn = planned is not null && input.Plan?.Summary.Eta is { } eta
+            ? eta.PerStep(forecast.Starts, done => After(moves.Where(move => done.Contains(move.Number)))) : null;
         IndexNodes(input.Nodes);
+
+        MapPeriod After(IEnumerable<Move> made)
+        {
+            var after = current.Owners.ToBuilder();
+            foreach (var move in made)
+            {
+                after[move.Segment.Value] = move.To;
+            }
+
+            return MapPeriod.Constant(current with { Owners = after.ToImmutable() });
+        }
     }
 
     /// <summary>Whether the view leaves out some shards or segments.</summary>
@@ -90,8 +100,12 @@ internal sealed class HeatmapOwners
         OwnedLoad.Sum(Past, Measured with { Values = columns }, rows, rowOf, range);
 
     /// <inheritdoc cref="OwnedLoad.Sum"/>
-    public float[][] SumAhead(IReadOnlyList<float[]> columns, int rows, Func<ShardPlacement, int> rowOf) =>
-        OwnedLoad.Sum(Ahead, forecast with { Values = columns }, rows, rowOf, range);
+    public float[][] SumAhead(IReadOnlyList<float[]> columns, int rows, Func<ShardPlacement, int> rowOf)
+    {
+        var sums = (aheadPerColumn ?? []).Append(Ahead).Distinct()
+            .ToDictionary(period => period, period => OwnedLoad.Sum(period, forecast with { Values = columns }, rows, rowOf, range));
+        return [.. columns.Select((_, column) => sums[aheadPerColumn?[column] ?? Ahead][column])];
+    }
 
     /// <summary>Where the moved segments stand: one mark for each run of rows; only the first of a pair of shards carries the count.</summary>
     public IReadOnlyList<MovedMark> MovedMarks(IReadOnlyList<int[]> rows)

@@ -20,11 +20,11 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
         var s = plan.Summary;
         var hasRun = s.State is PlanState.Done or PlanState.Failed or PlanState.Halted;
         var verb = !s.State.IsEnded() ? "Moves" : !hasRun ? "Would have moved" : s.MovesDone == s.ActionCount ? "Moved" : "Planned to move";
-        var deadline = !s.State.IsEnded() && s.UsefulUntil > now ? $" before {zone.When(s.UsefulUntil, now)}" : "";
+        var deadline = !s.State.IsEnded() && s.LateFor is null && s.UsefulUntil > now ? $" before {zone.When(s.UsefulUntil, now)}" : "";
         var progress = s.State == PlanState.Running || (hasRun && s.MovesDone < s.ActionCount) ? $" {PlanPhrases.Progress(s)}." : "";
 
         // The chart below follows the latest forecast. The figures of a plan that has started do not.
-        var effect = s.Overdue || s.State.IsEnded() || s.State == PlanState.Running ? "" : Effect(plan, zone, now, terms);
+        var effect = s.Overdue || s.LateFor is not null || s.State.IsEnded() || s.State == PlanState.Running ? "" : Effect(plan, zone, now, terms);
         return new PlanHeadline(verb, string.Join(" and ", Parts(plan, primaryOf)), $"{deadline}{effect}.{progress}");
     }
 

@@ -249,7 +249,7 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var done = await AskAsync(
             $"Stop plan {Labels.ShortId(s.Id)}",
-            ["No further moves start.", $"Running migrations are cancelled unless they have committed{(Can.HasPrimaries ? "" : ", and so are running replica changes")}.", "Completed moves stay."],
+            ["No further moves start.", $"Moves in flight are cancelled unless they commit first{(Can.HasPrimaries ? "" : ", and so are running replica changes")}.", "Completed moves stay."],
             "None.", "Revert the plan, or make a new plan for the rest.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/stop", JsonSerializer.Serialize(new { reason = "…" })),
             async why => await Plans.StopAsync(s.Id, null, UserName, why, Gone));
@@ -292,7 +292,7 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var done = await AskAsync(
             $"Revert plan {Labels.ShortId(s.Id)}",
-            [$"A new plan is proposed that moves {(Can.HasPrimaries ? "the slots" : "segments, leaders and replicas")} back, unless they have moved again since.", "The hot spot that this plan resolved may return. The new plan shows the predicted effect, and needs approval."],
+            [$"A new plan is proposed that moves {(Can.HasPrimaries ? "the slots" : "segments, leaders and replicas")} back, unless they have moved again since.{(Can.RetainsCopies ? " It uses the retained copies during the rollback window, and copies the data after that." : "")}", "The hot spot that this plan resolved may return. The new plan shows the predicted effect, and needs approval."],
             NothingMoves, "Reject the new plan.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/undo"),
             async _ => await Bench.UndoAsync(s.Id, UserName, Gone));
         Follow(done, "Proposed plan");
@@ -336,14 +336,23 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var bound = s.Kind == PlanKinds.Manual ? ", at least an hour from now" : " before the overload";
         var word = timing == PlanTiming.Window ? "next maintenance window" : "time of lowest load";
+        var (eta, refusal) = await Bench.PreviewStartAsync(s.Id, timing, null, Gone);
+        if (eta is null)
+        {
+            Snackbar.Tell(refusal!.Detail, Severity.Error);
+            return;
+        }
+
+        var now = Queries.Summary().Now;
+        var start = eta.Start is not { } at ? "" : at > now ? $" at {Zone.When(at, now)}," : " now,";
         var done = await AskAsync(
             $"Schedule plan {Labels.ShortId(s.Id)} for the {word}",
-            [timing == PlanTiming.Window ? "The plan starts when the next maintenance window opens, or now if one is open." : $"The plan starts at the lowest forecast load{bound}.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
+            [$"The plan starts{start} {(timing == PlanTiming.Window ? "in a maintenance window, and starts no move outside one" : $"at the lowest forecast load{bound}")}.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
             Queries.Summary().AdviceOnly is not null && s.Resize is null ? "None: this plan is advice only."
                 : Can.RetainsCopies ? "Commands for each segment wait a few milliseconds at its cut-over." : "The source pauses all writes briefly at each hand-over.",
             Can.RetainsCopies ? "Undo the schedule before the plan starts. After that, roll moves back within the rollback window." : "Undo the schedule before the plan starts. After that, revert the plan.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing.ToString().ToLowerInvariant(), reason = "…" }), plan.Etag),
-            async why => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, why, Gone));
+            async why => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, why, Gone), PlanPhrases.Timing(eta, Zone, now));
         if (done is not null)
         {
             scheduling = false;
@@ -355,12 +364,12 @@ public sealed partial class PlanPage
     }
 
     // Asks with a reason and does it; the outcome where it was done, null where not.
-    private async Task<Outcome?> AskAsync(string verb, string[] happens, string clients, string undo, ApiCall call, Func<string, Task<Outcome>> act)
+    private async Task<Outcome?> AskAsync(string verb, string[] happens, string clients, string undo, ApiCall call, Func<string, Task<Outcome>> act, string? warning = null)
     {
         Outcome? done = null;
         var parameters = new DialogParameters<ReasonDialog>
         {
-            { x => x.Verb, verb }, { x => x.IsDestructive, false }, { x => x.Happens, happens }, { x => x.Clients, clients }, { x => x.Undo, undo }, { x => x.Call, call },
+            { x => x.Verb, verb }, { x => x.IsDestructive, false }, { x => x.Happens, happens }, { x => x.Clients, clients }, { x => x.Undo, undo }, { x => x.Call, call }, { x => x.Warning, warning },
             { x => x.Do, async why =>
                 {
                     var outcome = await act(why);

@@ -168,6 +168,7 @@ internal static class FleetStates
         {
             Slots = move.Slots.ToString(),
             WaitingFor = move.Progress.WaitingFor,
+            IsHeld = move.Progress.IsHeld,
             EvictedKeys = move.Job?.Slots.Ranges[0].First == move.Slots.Ranges[0].First ? move.Job.Evicted : 0,
             ExpectedStallMs = move.Job?.Expected?.LongestMs,
             StallMs = move.Job?.StallMs,

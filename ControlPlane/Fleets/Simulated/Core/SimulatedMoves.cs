@@ -254,9 +254,16 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
     private bool HasPlace(SimulatedMove move)
     {
         var ends = new[] { LeaderOf(move.Order.From), LeaderOf(move.Order.To) };
-        var taken = moves.FindAll(m => m.TakesPlace);
-        return move.Base != 0 || (taken.Count < Limits.MaxConcurrentMoves
-            && (Limits.MaxNodeMoves <= 0 || ends.All(n => taken.Count(m => LeaderOf(m.Order.From) == n || LeaderOf(m.Order.To) == n) < Limits.MaxNodeMoves)));
+        var taken = moves.Where(m => m.TakesPlace).Select(m => (m.Order.From, m.Order.To)).ToList();
+        if (move.Base != 0 || taken.Contains((move.Order.From, move.Order.To)))
+        {
+            return move.Base != 0 || taken.Count(pair => pair == (move.Order.From, move.Order.To)) < Math.Min(Limits.BatchSegments, MigrationLimits.CopyingSegments);
+        }
+
+        // As on real nodes, the segments between two shards share a concurrency slot.
+        var pairs = taken.Distinct().ToList();
+        return pairs.Count < Limits.MaxConcurrentMoves
+            && (Limits.MaxNodeMoves <= 0 || ends.All(n => pairs.Count(pair => LeaderOf(pair.From) == n || LeaderOf(pair.To) == n) < Limits.MaxNodeMoves));
     }
 
     private void Commit(SimulatedMove move) => Map = Map.Apply(new SegmentMoved(move.Order.Segment, move.Order.To, move.Order.Reason));

@@ -27,6 +27,17 @@ internal static class ClusterMoves
     public static bool IsCancelledByOperator(MigrationStatus migration) =>
         !migration.Log.IsDefault && migration.Log.Any(e => e.Phase == MigrationPhase.Aborting && IsOperator(e.By));
 
+    /// <summary>Whether the cluster gave a migration up.</summary>
+    public static bool HasFailed(MigrationStatus migration) => migration.Phase == MigrationPhase.Aborted && !IsCancelledByOperator(migration);
+
+    /// <summary>The committed migration that keeps a segment from moving again; null if there is none.</summary>
+    public static MigrationStatus? Retaining(IReadOnlyList<MigrationStatus> migrations, SegmentId segment) =>
+        migrations.FirstOrDefault(m => m.Segment == segment && m.Phase.IsCommitted() && !m.Phase.IsEnded());
+
+    /// <summary>The migration whose rollback makes a move without copying; null if no copy is retained on the move's target.</summary>
+    public static MigrationStatus? Reversible(IReadOnlyList<MigrationStatus> migrations, SegmentId segment, ShardId to) =>
+        Retaining(migrations, segment) is { Base: 0, Phase: MigrationPhase.Retaining } last && last.From == to ? last : null;
+
     /// <inheritdoc cref="IsCancelledByOperator(MigrationStatus)"/>
     public static bool IsCancelledByOperator(ReplicaChangeStatus change) => change.IsCancelled && change.Log.Skip(1).Any(e => IsOperator(e.By));
 

@@ -41,11 +41,11 @@ internal sealed record HotSpotLoad(Func<ShardInfo, LoadRole?> RoleOf, double Bas
 
     /// <summary>The future, with a point in the middle of what is left of each step.</summary>
     /// <param name="done">Numbers of the plan's actions that are in effect.</param>
-    /// <param name="pending">Numbers of those that have not ended.</param>
+    /// <param name="eta">When the others will have run.</param>
     public IReadOnlyList<TimelinePoint> Forecast(
-        Plan plan, ShardMap map, IEnumerable<int> done, IEnumerable<int> pending, LoadField field, DateTimeOffset now, DateTimeOffset end)
+        Plan plan, ShardMap map, IEnumerable<int> done, PlanEta eta, LoadField field, DateTimeOffset now, DateTimeOffset end)
     {
-        var (with, without) = (Scores(pending, isDone: true), Scores(done, isDone: false));
+        var (with, without) = (eta.PerStep(field.Starts, pending => Scores(pending, isDone: true)), Scores(done, isDone: false));
         var points = new List<TimelinePoint>();
         for (var step = 0; step < field.StepCount; step++)
         {
@@ -53,7 +53,7 @@ internal sealed record HotSpotLoad(Func<ShardInfo, LoadRole?> RoleOf, double Bas
             var span = field.Starts[step] + field.Spans[step] - start;
             if (span > TimeSpan.Zero && start < end)
             {
-                points.Add(new TimelinePoint(start + (span / 2), span, with[step] / Unit, without[step] / Unit));
+                points.Add(new TimelinePoint(start + (span / 2), span, with[step][step] / Unit, without[step] / Unit));
             }
         }
 

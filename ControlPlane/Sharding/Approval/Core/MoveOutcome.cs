@@ -9,8 +9,11 @@ internal static class MoveOutcome
     /// <summary>Taken back before its commit: by an operator, or by the cluster.</summary>
     public const string Cancelled = "cancelled";
 
-    /// <summary>Its plan was stopped before it started.</summary>
+    /// <summary>Its plan was stopped, or its approval lapsed, before it started.</summary>
     public const string NotBegun = "not begun";
+
+    /// <summary>Begins the words where a constraint or the cluster did not let it start.</summary>
+    public const string Refused = "refused";
 
     /// <summary>Committed, and then undone by an operator within the rollback window.</summary>
     public const string RolledBack = "rolled back";

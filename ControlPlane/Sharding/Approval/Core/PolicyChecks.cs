@@ -12,7 +12,8 @@ internal sealed record PolicyCase(AutoApplyPolicy Policy, IReadOnlyList<WindowRu
 /// <summary>A row of <see cref="PolicyChecks.All"/>.</summary>
 /// <param name="Requirement">What has to hold, as a clause for the manual.</param>
 /// <param name="Objection">Why it does not hold, for an operator; null if it does.</param>
-internal sealed record PolicyCheck(string Id, string Requirement, Func<PolicyCase, string?> Objection);
+/// <param name="IsBound">It compares the plan with a bound of the policy, so narrowing that bound ends an approval.</param>
+internal sealed record PolicyCheck(string Id, string Requirement, Func<PolicyCase, string?> Objection, bool IsBound = false);
 
 /// <summary>The one table of what keeps a policy from approving a plan.</summary>
 internal static class PolicyChecks
@@ -35,27 +36,54 @@ internal static class PolicyChecks
         new("measured-history", "a plan for predicted load does not rest on the first day after an import from Prometheus",
             c => c.Plan.IsEstimated
                 ? "the history's split among slots is estimated, so a person must approve until a whole day was measured" : null),
-        new("kind", "`kinds` is empty or lists the plan's kind. `rebalance` has to be listed", WhyOtherKind),
+        new("kind", "`kinds` is empty or lists the plan's kind. `rebalance` has to be listed", WhyOtherKind, IsBound: true),
         new("actions", "`actions` is empty or lists all of the plan's actions",
             c => c.Policy.Actions is { Count: > 0 } actions && c.Plan.Actions.Except(actions).FirstOrDefault() is { } other
-                ? $"{Named(c.Policy)} does not allow the action \"{other}\"" : null),
+                ? $"{Named(c.Policy)} does not allow the action \"{other}\"" : null, IsBound: true),
         new("window", "every move starts in the policy's `window`, if it has one",
             c => c.Policy.Window.Length > 0 && WhyOutside(c) is { } outside ? $"{outside} of {Named(c.Policy)}" : null),
         new("moves", "the plan has at most `maxMoves` actions", c => c.Plan.Moves > c.Policy.MaxMoves
-            ? $"above the auto-approve limit of {Named(c.Policy)} ({c.Plan.Moves} moves, max {c.Policy.MaxMoves})" : null),
+            ? $"above the auto-approve limit of {Named(c.Policy)} ({c.Plan.Moves} moves, max {c.Policy.MaxMoves})" : null, IsBound: true),
         new("bytes", "it copies at most `maxBytes`", c => c.Plan.Bytes > c.Policy.MaxBytes
-            ? $"above the auto-approve limit of {Named(c.Policy)} ({Beside(c.Plan.Bytes, c.Policy.MaxBytes)})" : null),
-        new("budget", "with the policy's plans of the last 24 hours, it copies at most `maxBytesPerDay`, if that is set", WhyOverBudget),
+            ? $"above the auto-approve limit of {Named(c.Policy)} ({Beside(c.Plan.Bytes, c.Policy.MaxBytes)})" : null, IsBound: true),
+        new("budget", "with the policy's plans of the last 24 hours, it copies at most `maxBytesPerDay`, if that is set",
+            WhyOverBudget, IsBound: true),
         new("confidence", "its confidence is at least `minConfidence`. A measured overload has a confidence of 1",
             c => c.Plan.Confidence >= c.Policy.MinConfidence ? null
-                : $"below the minimum confidence of {Named(c.Policy)} ({Beside(c.Plan.Confidence, "", c.Policy.MinConfidence, 2)})"),
+                : $"below the minimum confidence of {Named(c.Policy)} ({Beside(c.Plan.Confidence, "", c.Policy.MinConfidence, 2)})",
+            IsBound: true),
         new("benefit", "it eases at least `minGainMinutes` of overload, or is a resize or a low-priority plan",
             c => c.Plan.Kind is RebalancePlanner.Kind or PlanKinds.Resize || c.Plan.GainMinutes >= c.Policy.MinGainMinutes ? null
-                : $"below the minimum benefit of {Named(c.Policy)} ({Beside(c.Plan.GainMinutes, " minutes", c.Policy.MinGainMinutes, 0)})"),
+                : $"below the minimum benefit of {Named(c.Policy)} ({Beside(c.Plan.GainMinutes, " minutes", c.Policy.MinGainMinutes, 0)})",
+            IsBound: true),
     ];
 
     public static string? FirstObjection(PolicyCase @case) =>
         All.Select(check => check.Objection(@case)).FirstOrDefault(objection => objection is not null);
+
+    /// <summary>Why the policy that approved a plan no longer covers it; null if it does. Its window only delays the plan.</summary>
+    public static string? WhyOutOfBounds(SettingsValues settings, PolicyTerms terms, PolicyFacts plan)
+    {
+        if (settings.Policies.FirstOrDefault(p => p.Name == terms.Name) is not { } policy)
+        {
+            return $"policy \"{terms.Name}\" was deleted";
+        }
+
+        if (!policy.Enabled)
+        {
+            return $"{Named(policy)} is disabled";
+        }
+
+        var accepted = plan with
+        {
+            Confidence = terms.Confidence,
+            GainMinutes = terms.GainMinutes,
+            SpentBytes = new Dictionary<string, long> { [terms.Name] = terms.SpentBytes },
+        };
+        var @case = new PolicyCase(policy, settings.Windows, accepted, default);
+        var objection = All.Where(check => check.IsBound).Select(check => check.Objection(@case)).FirstOrDefault(why => why is not null);
+        return objection is null ? null : $"the policy was narrowed: {objection}";
+    }
 
     public static string Named(AutoApplyPolicy policy) => $"policy \"{policy.Name}\"";
 

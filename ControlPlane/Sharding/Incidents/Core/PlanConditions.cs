@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
@@ -63,6 +64,30 @@ internal static class PlanConditions
         }
     }
 
+    /// <summary>An approved plan that leaves its overload to a person, because it is late or only advice; otherwise null.</summary>
+    public static Condition? OfUnrelieved(StoredPlan plan, PlanEta eta, FleetState state, DateTimeOffset now)
+    {
+        var isAdvice = StartGate.IsAdvice(state, plan.Plan) && plan.Findings.CrossesAt is not null;
+        if (!PlanStates.Going.Contains(plan.State) || plan.IsLowPriority || plan.Findings.PartOf is not null
+            || (eta.LateFor is null && !isAdvice))
+        {
+            return null;
+        }
+
+        // It continues the condition of the plan's wait for approval, so that a late schedule does not resolve the incident.
+        var (name, group) = (plan.Id[..4], GroupOf(plan));
+        var title = isAdvice ? $"Plan {name} is advice, and has not been carried out" : $"Plan {name} is too late for the overload";
+        var evidence = isAdvice ? state.AdviceOnly! : IncidentText.Join(
+            PlanEtaText.Late(eta, now, at => $"{Words.Time(at, now)} UTC")!, PlanEtaText.Delay(eta) ?? RemedyOf(plan));
+        return ConditionTable.PlanWaiting.On("", title, evidence) with
+        {
+            Instance = Show.Word(group),
+            Group = group,
+            Cause = plan.Findings.Headline ?? plan.Plan.Reason,
+            Page = new PageLink(Urls.Plan(name), $"Review plan {name}"),
+        };
+    }
+
     public static IEnumerable<Condition> OfPromises(IReadOnlyDictionary<string, PlanPromise>? missed) =>
         missed?.Select(plan => ConditionTable.PromiseMissed.On("", PromiseText.Title(plan.Key), PromiseText.Of(plan.Value)) with
         {
@@ -100,6 +125,8 @@ internal static class PlanConditions
             };
         }
     }
+
+    private static string RemedyOf(StoredPlan late) => late.State == PlanState.Scheduled ? "Start it earlier." : "Raise the copy limits.";
 
     private static CauseGroup GroupOf(StoredPlan plan)
     {

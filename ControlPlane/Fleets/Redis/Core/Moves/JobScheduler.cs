@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
@@ -33,6 +34,9 @@ internal sealed class JobScheduler(
     private readonly HashSet<ShardId> busy = [];
     private Ledger next = ledger;
 
+    /// <summary>The gate: why the operator's decisions keep a move from starting now; null if they do not.</summary>
+    public required Func<SlotMove, string?> WhyHeld { get; init; }
+
     /// <summary>A primary's clients before and since a moment. The last argument says whether it is a source of the plan.</summary>
     public Func<Server, DateTimeOffset, bool, ClientTrend?> TrendOf { get; init; } = static (_, _, _) => null;
 
@@ -47,8 +51,7 @@ internal sealed class JobScheduler(
         var running = next.Jobs.ToList();
         busy.UnionWith(running.SelectMany(moves => new[] { moves[0].From, moves[0].To }));
         var ours = running.Select(moves => moves[0].Job!.Slots).ToHashSet();
-        var cluster = new Lazy<Obstacle?>(() => MoveChecks.AdviceOnly(view, policy) is { } advice
-            ? new Obstacle(advice) : MoveChecks.First(new ClusterCase(view, ours)));
+        var cluster = new Lazy<Obstacle?>(() => MoveChecks.First(new ClusterCase(view, ours)));
         foreach (var pair in next.Open.Where(m => m.IsQueued).ToList().Where(IsDue).GroupBy(m => (m.From, m.To, m.PlanHash)).ToList())
         {
             var (source, target, moves) = (view.Find(pair.Key.From)!, view.Find(pair.Key.To)!, pair.ToImmutableArray());
@@ -97,11 +100,11 @@ internal sealed class JobScheduler(
             view.Owns(move.To, move.Slots) ? move.Enter(MigrationPhase.Done, now, "The target already owns the slots.")
             : !view.Owns(move.From, move.Slots) ? move.Abort(now, $"Another tool moved slots {move.Slots.Brief()}.")
             : view.Find(move.To) is null ? move.Abort(now, $"Shard {move.To} is no longer in the cluster.")
-            : next.Record.Halt is { } halt ? move with { Progress = new MoveProgress($"Rebalancing is paused by {halt.By}.") }
+            : WhyHeld(move) is { } why ? move with { Progress = new MoveProgress(Show.Sentence(why).TrimEnd('.') + ".", IsHeld: true) }
             : move.Paused ? move with { Progress = default }
             : move.NotBeforeUnixMs > now ? move with { Progress = new MoveProgress($"Attempt {move.Attempt} follows after a pause.") }
             : null;
-        next = updated is null ? next : next.With(updated);
+        next = next.With(updated ?? (move.Progress.IsHeld ? move with { Progress = default } : move));
         return updated is null;
     }
 

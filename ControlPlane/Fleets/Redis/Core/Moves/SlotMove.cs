@@ -74,8 +74,10 @@ internal sealed record SlotMove(
 /// <param name="QuietSinceUnixMs">Since when neither node has listed the job as running; 0 if one does.</param>
 /// <param name="Copied">Ratio of the job's keys that are on the target.</param>
 /// <param name="CopiedUnixMs">When that ratio last rose; 0 before it has.</param>
+/// <param name="IsHeld">The gate keeps the queued move from starting.</param>
 internal readonly record struct MoveProgress(
-    string? WaitingFor = null, long BlockedSinceUnixMs = 0, long QuietSinceUnixMs = 0, double Copied = 0, long CopiedUnixMs = 0);
+    string? WaitingFor = null, long BlockedSinceUnixMs = 0, long QuietSinceUnixMs = 0, double Copied = 0, long CopiedUnixMs = 0,
+    bool IsHeld = false);
 
 /// <summary>One migration command, for one or more moves between the same two shards. It is journaled before it is sent.</summary>
 /// <param name="Slots">Those of all its moves. They identify the job in the servers' lists, since Valkey returns no id.</param>

@@ -228,7 +228,11 @@ public sealed class JobStallTests
 
     private Schedule Run()
     {
-        var schedule = new JobScheduler(ledger, view, Policy, sizes, _ => segmentBytes) { SampledBytesOf = _ => sampledBytes }.Run();
+        var schedule = new JobScheduler(ledger, view, Policy, sizes, _ => segmentBytes)
+        {
+            WhyHeld = _ => null,
+            SampledBytesOf = _ => sampledBytes,
+        }.Run();
         ledger = schedule.Ledger;
         return schedule;
     }

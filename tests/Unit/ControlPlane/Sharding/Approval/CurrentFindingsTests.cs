@@ -11,7 +11,7 @@ public sealed class CurrentFindingsTests : HotShardCase
         var plan = await ProposeAsync();
         await ForecastAsync(step => step is 12 or 13 ? 200 : 10);
 
-        var findings = new CurrentFindings(World.Scores, World.Settings).Of(plan).Findings;
+        var findings = World.Get<CurrentFindings>().Of(plan).Findings;
 
         var overview = NodeRows.Of(World.Fleet.State, World.Scores.Newest, World.Scores.AfterPlan, 0.7)[0].Dimensions[0];
         Assert.Equal(overview.Peak, findings.Nodes[0].Before!.Value, 6);
@@ -27,7 +27,7 @@ public sealed class CurrentFindingsTests : HotShardCase
         await RunAsync(plan);
         await ForecastAsync(_ => 200);
 
-        var findings = new CurrentFindings(World.Scores, World.Settings).Of(await FindAsync(plan.Id)).Findings;
+        var findings = World.Get<CurrentFindings>().Of(await FindAsync(plan.Id)).Findings;
 
         Assert.Equal(plan.Findings.Nodes, findings.Nodes);
     }

@@ -180,7 +180,7 @@ public sealed class ManualPlanTests : HotShardCase
         World.Real.Advance(World.Clock.ToReal(TimeSpan.FromDays(days)));
         await World.Job().TurnAsync(default);
 
-        Assert.Equal(reservations, (await World.Inputs.ReservationsAsync(default)).Count);
+        Assert.Equal(reservations, (await World.Inputs.ReservationsAsync(null, default)).Count);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class PlanStatesTests
 
         Assert.Equal(
             [
-                "Approved>Failed", "Approved>Rejected", "Approved>Running", "Approved>Stale",
+                "Approved>Failed", "Approved>Proposed", "Approved>Rejected", "Approved>Running", "Approved>Stale",
                 "Proposed>Approved", "Proposed>Expired", "Proposed>Rejected", "Proposed>Scheduled", "Proposed>Stale",
                 "Running>Done", "Running>Failed", "Running>Halted",
                 "Scheduled>Approved", "Scheduled>Expired", "Scheduled>Failed", "Scheduled>Proposed", "Scheduled>Rejected",

@@ -89,7 +89,7 @@ public sealed class PlanStoreTests : IDisposable
     {
         Assert.Null(await world.Plans.NewestOpenAsync(default));
         var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
-        Assert.Equal(plan.Id, (await world.Plans.NewestOpenAsync(default))?.Hash);
+        Assert.Equal(plan.Id, (await world.Plans.NewestOpenAsync(default))?.Id);
         Assert.Empty(await world.Plans.InAsync(PlanStates.Going, default));
 
         await world.Plans.ChangeAsync(plan, PlanState.Approved, TestClock.Start, "ann", "", null, default);

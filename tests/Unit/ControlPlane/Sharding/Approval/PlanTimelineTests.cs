@@ -101,6 +101,6 @@ public sealed class PlanTimelineTests : HotShardCase
     }
 
     private async Task<PlanTimeline> TimelineAsync(StoredPlan plan, PlanHotSpot spot) =>
-        (await new PlanTimelines(World.Plans, World.Fleet, World.History, Maps, World.Scores, World.Clock)
+        (await new PlanTimelines(World.Plans, World.Fleet, World.History, Maps, World.Scores, World.Get<CurrentFindings>(), World.Clock)
             .OfAsync(plan.Id, spot, default))!;
 }

@@ -71,6 +71,8 @@ internal sealed class PlanWorld : IDisposable
 
     public PlanCheck Check => Get<PlanCheck>();
 
+    public PlanGates Gates => Get<PlanGates>();
+
     public AuditTrail Audit => Get<AuditTrail>();
 
     public PlanDesk Desk { get; }
@@ -117,7 +119,7 @@ internal sealed class PlanWorld : IDisposable
 
     /// <summary>A driver as after a start of the program.</summary>
     public RolloutDriver Driver(RolloutOptions? options = null) =>
-        new(Plans, Check, driven, Settings, () => ClientP99Ms, options ?? new RolloutOptions(), Clock, Real, NullLogger<RolloutDriver>.Instance);
+        new(Plans, Check, Gates, driven, Settings, () => ClientP99Ms, options ?? new RolloutOptions(), Clock, Real, NullLogger<RolloutDriver>.Instance);
 
     public void Dispose()
     {

@@ -10,7 +10,7 @@ public sealed class RolloutDeskTests
     public async Task Two_who_change_different_limits_at_once_both_have_their_way()
     {
         using var world = new PlanWorld();
-        using var desk = new RolloutDesk(world.Fleet, world.Audit);
+        using var desk = new RolloutDesk(world.Fleet, world.Gates, world.Audit);
         var gate = new TaskCompletionSource();
         world.Fleet.LimitsGate = gate.Task;
 

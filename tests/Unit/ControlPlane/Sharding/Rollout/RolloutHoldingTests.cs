@@ -228,7 +228,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         World.Real.Advance(TimeSpan.FromMinutes(30));
         World.Fleet.Show(Plan, 1, MigrationPhase.Done);
         await TurnsAsync(driver, 2);
-        Assert.Equal($"maintenance window night has closed; the plan resumes at 2026-03-03 {hour:00}:{minute:00}:00Z", (await World.FindAsync(Plan)).Held);
+        Assert.Equal($"maintenance window night is closed until 2026-03-03 {hour:00}:{minute:00}:00Z", (await World.FindAsync(Plan)).Held);
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
 
         World.Real.Advance(TimeSpan.FromHours(23) + TimeSpan.FromMinutes(45));

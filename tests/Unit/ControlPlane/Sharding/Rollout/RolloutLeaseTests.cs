@@ -16,7 +16,7 @@ public sealed class RolloutLeaseTests : RolloutCase
         var time = new FakeTimeProvider();
         var term = Terms.Held(time);
         using var driver = new RolloutDriver(
-            World.Plans, World.Check, World.Fleet, World.Settings, () => 0, new RolloutOptions(), World.Clock, time,
+            World.Plans, World.Check, World.Gates, World.Fleet, World.Settings, () => 0, new RolloutOptions(), World.Clock, time,
             NullLogger<RolloutDriver>.Instance, term);
         await ApproveAsync();
         time.Advance(Lease.Validity);

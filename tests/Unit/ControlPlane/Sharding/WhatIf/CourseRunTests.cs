@@ -45,7 +45,7 @@ public sealed class CourseRunTests
     {
         var input = Hot().Plan();
 
-        Assert.Equal(120, CourseRun.Of(input, m => m, input.Now.AddHours(3), Scoring, new PlanningOptions(), ControlReplay.Reactive(Scoring, new()), CancellationToken.None).NoMove.MinutesOver);
+        Assert.Equal(120, CourseRun.Of(input, m => Throughout(m), input.Now.AddHours(3), Scoring, new PlanningOptions(), ControlReplay.Reactive(Scoring, new()), CancellationToken.None).NoMove.MinutesOver);
     }
 
     [Fact]
@@ -63,11 +63,13 @@ public sealed class CourseRunTests
     {
         var (input, options) = (Hot().Plan() with { ClockFactor = clock }, new PlanningOptions { MinGainMinutes = minimum });
 
-        Assert.Equal(3, CourseRun.Of(input, map => map, null, Scoring, options, ControlReplay.Reactive(Scoring, options), CancellationToken.None).Reacting.MinutesOver);
+        Assert.Equal(3, CourseRun.Of(input, map => Throughout(map), null, Scoring, options, ControlReplay.Reactive(Scoring, options), CancellationToken.None).Reacting.MinutesOver);
     }
 
     private static ClusterCase Hot() => new ClusterCase { Threshold = 1e6, Course = (s, k) => s < 2 && k >= 12 ? 4 : 1 }.With(1, 100, 100).With(2, 100);
 
     private static PlanCourses Of(PlanningInput input, params SegmentMoved[] plan) =>
-        CourseRun.Of(input, map => plan.Aggregate(map, (m, change) => m.Apply(change)), null, Scoring, new PlanningOptions(), ControlReplay.Reactive(Scoring, new()), CancellationToken.None);
+        CourseRun.Of(input, map => Throughout(plan.Aggregate(map, (m, change) => m.Apply(change))), null, Scoring, new PlanningOptions(), ControlReplay.Reactive(Scoring, new()), CancellationToken.None);
+
+    private static ShardMap[] Throughout(ShardMap map) => [.. Enumerable.Repeat(map, ShardConsole.ControlPlane.Core.Forecasting.ForecastSteps.Count)];
 }
