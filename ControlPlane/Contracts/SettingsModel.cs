@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
@@ -63,14 +64,24 @@ internal sealed record WindowRule(
 /// <param name="Name">1..64 characters, unique. Plans cite it in their reasons.</param>
 /// <param name="Kind">Pin, apart and together apply to segments, and exclude applies to nodes.</param>
 /// <param name="Enabled">Whether the constraint applies.</param>
-/// <param name="Segments">At least one for pin, at least two for apart and together, and at most 1024. Unknown segments are ignored.</param>
-/// <param name="Nodes">The node names of an exclude constraint; at least one.</param>
+/// <param name="Segments">At least one for pin, at least two for apart and together, and at most 1024.</param>
+/// <param name="Nodes">The nodes of an exclude constraint as they were written: names, addresses or ids. At least one.</param>
 /// <param name="Why">The reason, up to 500 characters.</param>
 internal sealed record ConstraintRule(string Name, ConstraintKind Kind, bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "")
 {
     /// <summary>Hash tags such as "{tenant-3}". Each counts as the segment that holds its slot.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
+
+    /// <summary>The id of each of the nodes, which the constraint follows when a name changes. Maintained by the server.</summary>
+    public IReadOnlyList<NodeBinding> Bindings { get; init; } = [];
+
+    /// <summary>The node to which a name is bound; null until that node was seen.</summary>
+    public NodeId? IdOf(string name) => Bindings.FirstOrDefault(binding => binding?.Name == name)?.Id;
 }
+
+/// <summary>The node that a name in a constraint stands for.</summary>
+/// <param name="Name">An entry of the constraint's nodes.</param>
+internal sealed record NodeBinding(string Name, NodeId Id);
 
 /// <summary>The settings that an administrator can change at runtime. Times are model time.</summary>
 /// <remarks>Persisted as JSON, append-only.</remarks>

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Pages.Settings;
 
@@ -299,6 +300,28 @@ public sealed class SettingsTests : ConsoleContext
         Assert.Contains("Never move segments 414, 611", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("constraint \"billing\": added", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("Save 1 change", TextOf(page), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_exclusion_shows_the_current_name_of_its_node_and_marks_a_lost_one()
+    {
+        var node = Services.GetRequiredService<IClusterQueries>().Nodes()[0];
+        var rule = new ConstraintRule("repair", ConstraintKind.Exclude, true, [], ["former", "gone"])
+        {
+            Bindings = [new("former", node.Id), new("gone", new(0x999))],
+        };
+        await Settings.SaveAsync(Settings.Values with { Constraints = [rule] }, null, "ann", "", default);
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=constraints");
+        var dialogs = Render<MudDialogProvider>();
+        var page = RenderAs<SettingsPage>("administrator");
+        Assert.Contains($"Move nothing to {node.Name}, gone (not in the cluster)", TextOf(page), StringComparison.Ordinal);
+
+        var editing = page.FindAll("button").Single(b => b.TextContent == "Edit").ClickAsync(new());
+        dialogs.WaitForElements("input[type=checkbox]")[^1].Change(false);
+        await dialogs.Find(".btn.filled").ClickAsync(new());
+        await editing;
+
+        Assert.Contains($"Move nothing to {node.Name}", page.FindAll("td").Select(cell => cell.TextContent));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Data;
 
@@ -16,6 +17,7 @@ internal sealed class SettingsStore : IDisposable
     private readonly IDbContextFactory<ControlPlaneDb> dbs;
     private readonly AuditTrail audit;
     private readonly TimeProvider time;
+    private readonly Func<FleetState> cluster;
     private readonly SemaphoreSlim one = new(1, 1);
     private volatile SettingsSnapshot now;
     private volatile SettingsRow? newest;
@@ -23,9 +25,11 @@ internal sealed class SettingsStore : IDisposable
     private volatile bool isInDoubt;
 
     /// <summary>Reads the newest version.</summary>
-    public SettingsStore(IDbContextFactory<ControlPlaneDb> dbs, SettingsStart start, AuditTrail audit, TimeProvider time)
+    /// <param name="cluster">Not the fleet itself, because a fleet depends on the settings.</param>
+    public SettingsStore(
+        IDbContextFactory<ControlPlaneDb> dbs, SettingsStart start, AuditTrail audit, TimeProvider time, Func<FleetState> cluster)
     {
-        (this.dbs, Start, this.audit, this.time) = (dbs, start, audit, time);
+        (this.dbs, Start, this.audit, this.time, this.cluster) = (dbs, start, audit, time, cluster);
         using var db = dbs.CreateDbContext();
         now = Snapshot(newest = db.SettingsVersions.AsNoTracking().OrderByDescending(s => s.Version).FirstOrDefault());
     }
@@ -48,6 +52,24 @@ internal sealed class SettingsStore : IDisposable
         .. SettingsCatalog.Describe(Start.Values, snapshot.Values)
             .Select(f => f.Name == "thresholdMillicores" && !IsThresholdStored ? f with { DerivedFrom = derived?.Basis } : f),
     ];
+
+    /// <summary>Validates new settings, also against the cluster. Returns the problems by field.</summary>
+    public IReadOnlyDictionary<string, string[]> Problems(SettingsValues values)
+    {
+        var (stored, state) = (now.Values, cluster());
+        var problems = SettingsCatalog.Problems(values, stored);
+        if (problems.Count > 0)
+        {
+            return problems;
+        }
+
+        var unresolved = values.Constraints.Select(rule => ConstraintTargets.Problem(rule, stored.Constraints, state)).OfType<string>();
+        return unresolved.FirstOrDefault() is { } first ? new Dictionary<string, string[]> { ["constraints"] = [first] } : problems;
+    }
+
+    /// <summary>Valid settings as they would be stored: with the constraints bound to their nodes.</summary>
+    public SettingsValues Bound(SettingsValues values) =>
+        values with { Constraints = ConstraintTargets.Bind(values.Constraints, now.Values.Constraints, cluster()) };
 
     /// <summary>Replaces the default threshold. It makes no version, and a stored threshold stays in force.</summary>
     public async Task DeriveThresholdAsync(DerivedThreshold threshold, CancellationToken cancellation)
@@ -105,7 +127,7 @@ internal sealed class SettingsStore : IDisposable
                 return null;
             }
 
-            if (SettingsCatalog.Problems(values, current.Values).FirstOrDefault() is { Value: not null } problem)
+            if (Problems(values).FirstOrDefault() is { Value: not null } problem)
             {
                 outcome = new Outcome("invalid", $"{problem.Key}: {problem.Value[0]}");
                 return null;
@@ -135,7 +157,7 @@ internal sealed class SettingsStore : IDisposable
 
             // The identity provider may know approvers who have not signed in yet.
             var isAlone = !PersonName.HasTag(by.Person) && !await db.Users.AnyAsync(u => u.Name != by.Person && !u.Disabled && u.Role != Roles.Viewer, cancellation);
-            var values = edit.Values with { LoosenedFourEyes = FourEyesRules.Binding(now.Values, edit.Values, by.Person, isAlone) };
+            var values = Bound(edit.Values) with { LoosenedFourEyes = FourEyesRules.Binding(now.Values, edit.Values, by.Person, isAlone) };
             var changes = SettingsCatalog.Changes(now.Values, values);
             if (changes.Count == 0 && edit.StoresThreshold is { } stores && stores != IsThresholdStored)
             {

@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Api.Configuration.Core;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Tables;
 using ShardConsole.ControlPlane.Prediction.Calendar;
@@ -16,7 +17,7 @@ namespace ShardConsole.ControlPlane.Api.Configuration;
 /// <summary>Applies and exports configuration files. A file and its audit entries are saved in one transaction.</summary>
 internal sealed class ConfigApplier(
     IDbContextFactory<ControlPlaneDb> databases, SettingsStore settings, EventDesk calendar, WebhookDesk webhooks, WebhookVault vault,
-    WebhookOptions options)
+    WebhookOptions options, IFleet fleet)
 {
     public async Task<string> ExportAsync(CancellationToken cancellation)
     {
@@ -37,7 +38,7 @@ internal sealed class ConfigApplier(
         async Task<SettingsEdit?> StageAsync(SettingsSnapshot now, ControlPlaneDb db)
         {
             var (state, eventRows, webhookRows) = await ReadAsync(db, cancellation);
-            var limits = new ConfigurationLimits(settings.Start.Values, calendar.SegmentCount, options.MaxWebhooks);
+            var limits = new ConfigurationLimits(settings.Start.Values, calendar.SegmentCount, options.MaxWebhooks, fleet.State);
             var plan = ConfigurationPlan.Of(file, state, limits, request.Prune == true);
             result = new ConfigurationResult(plan.Changes.Count > 0 && request.DryRun != true, plan.Changes);
             if (!result.Applied)

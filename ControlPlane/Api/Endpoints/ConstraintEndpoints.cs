@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -39,7 +40,7 @@ internal static class ConstraintEndpoints
     }
 
     private static async Task<IResult> PutAsync(
-        string name, ConstraintBody body, [FromHeader(Name = MatchCheck.Header)] string? ifMatch, HttpContext http, ISettingsDesk desk, IClusterQueries queries, CancellationToken cancellation)
+        string name, ConstraintBody body, [FromHeader(Name = MatchCheck.Header)] string? ifMatch, HttpContext http, ISettingsDesk desk, IFleet fleet, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         check.Same("name", body.Name, name);
@@ -48,31 +49,19 @@ internal static class ConstraintEndpoints
             check.Add("kind", "A value is required: pin, exclude, apart or together.");
         }
 
-        var segments = queries.Map().SegmentCount;
-        if (segments > 0 && (body.Segments ?? []).Where(s => s < 0 || s >= segments).Select(s => (int?)s).FirstOrDefault() is { } unknown)
-        {
-            check.Add("segments", $"Segment {unknown} is outside 0..{segments - 1}.");
-        }
-
-        var names = queries.Nodes().Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
-        if ((body.Nodes ?? []).FirstOrDefault(n => !names.Contains(n)) is { } node)
-        {
-            check.Add("nodes", $"There is no node \"{node}\".");
-        }
-
         if (check.Refusal is { } refusal)
         {
             return refusal;
         }
 
-        var rule = new ConstraintRule(name, body.Kind!.Value, body.Enabled ?? true, body.Segments ?? [], body.Nodes ?? [], body.Why ?? "") { Tags = body.Tags ?? [] };
-        if (ConstraintRules.Problem(rule) is { } problem)
+        var rule = new ConstraintRule(name, body.Kind!.Value, body.Enabled ?? true, body.Segments ?? [], body.Nodes ?? [], body.Why ?? "") { Tags = body.Tags ?? [], Bindings = body.Bindings ?? [] };
+        if ((ConstraintRules.Problem(rule) ?? ConstraintTargets.Problem(rule, desk.Current().Values.Constraints, fleet.State)) is { } problem)
         {
             return Refusals.Of(new Outcome("invalid", problem));
         }
 
         var outcome = await SettingsChange.SaveAsync(desk, now => now with { Constraints = With(now.Constraints, rule) }, EntityTag.Quoted(ifMatch), Caller.ActorOf(http), rule.Why, cancellation);
-        return outcome.Done ? Results.Ok(rule) : Refusals.Of(outcome);
+        return outcome.Done ? Results.Ok(desk.Current().Values.Constraints.FirstOrDefault(c => c.Name == name) ?? rule) : Refusals.Of(outcome);
     }
 
     private static async Task<IResult> DeleteAsync(string name, [FromHeader(Name = MatchCheck.Header)] string? ifMatch, HttpContext http, ISettingsDesk desk, CancellationToken cancellation)

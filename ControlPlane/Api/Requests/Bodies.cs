@@ -47,10 +47,12 @@ internal sealed record PolicyBody(
 /// <param name="Kind">pin, exclude, apart or together.</param>
 /// <param name="Enabled">Default: true.</param>
 /// <param name="Segments">The segments of a pin, apart or together constraint.</param>
-/// <param name="Nodes">The node names of an exclude constraint.</param>
+/// <param name="Nodes">The nodes of an exclude constraint: names, addresses or ids.</param>
 /// <param name="Why">The reason, recorded in the audit log; up to 500 characters.</param>
 /// <param name="Name">Optional. Must match the name in the URL.</param>
-internal sealed record ConstraintBody(ConstraintKind? Kind, bool? Enabled, IReadOnlyList<int>? Segments, IReadOnlyList<string>? Nodes, string? Why, string? Name = null, IReadOnlyList<string>? Tags = null) : IBody;
+/// <param name="Bindings">Optional: the bindings of a response, sent back. Without them, the stored ones stay.</param>
+internal sealed record ConstraintBody(ConstraintKind? Kind, bool? Enabled, IReadOnlyList<int>? Segments, IReadOnlyList<string>? Nodes, string? Why, string? Name = null, IReadOnlyList<string>? Tags = null,
+    IReadOnlyList<NodeBinding>? Bindings = null) : IBody;
 
 /// <summary>Edits a plan. List either the moves to drop or the moves to keep.</summary>
 /// <param name="Drop">Numbers of the moves to drop.</param>

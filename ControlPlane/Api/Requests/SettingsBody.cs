@@ -46,6 +46,6 @@ internal sealed record SettingsBody(
         Servers = Servers ?? now.Servers,
         Windows = Windows?.Select(w => w with { Days = w.Days ?? [], TimeZone = w.TimeZone ?? "UTC" }).ToList() ?? now.Windows,
         Policies = Policies?.Select(p => p with { Window = p.Window ?? "" }).ToList() ?? now.Policies,
-        Constraints = Constraints?.Select(c => c with { Segments = c.Segments ?? [], Nodes = c.Nodes ?? [], Why = c.Why ?? "", Tags = c.Tags ?? [] }).ToList() ?? now.Constraints,
+        Constraints = Constraints?.Select(c => c with { Segments = c.Segments ?? [], Nodes = c.Nodes ?? [], Why = c.Why ?? "", Tags = c.Tags ?? [], Bindings = c.Bindings ?? [] }).ToList() ?? now.Constraints,
     };
 }

@@ -227,6 +227,10 @@ internal static class ConditionTable
     public static readonly ConditionRule Configuration = Row("configuration-refused", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "the configuration file was not applied", "Correct the file.");
 
+    public static readonly ConditionRule ConstraintUnresolved = Row("constraint-unresolved", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 10, "a constraint names a node or segment that the cluster lacks, or another node has taken its node's name",
+        "Edit or remove the constraint.");
+
     public static readonly ConditionRule RunningLate = Row("running-late", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 900, "the control plane is short of CPU, and misses replies", "Give it more CPU.");
 

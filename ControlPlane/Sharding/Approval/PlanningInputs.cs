@@ -40,9 +40,8 @@ internal sealed class PlanningInputs(
     }
 
     /// <summary>The constraints as the planner takes them: the rules given, or those in force.</summary>
-    public IReadOnlyList<PlanConstraint> ConstraintsOf(IReadOnlyList<ConstraintRule>? rules) => ConstraintRules.For(
-        rules ?? settings.Now.Values.Constraints, fleet.State.Map.SegmentCount,
-        name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
+    public IReadOnlyList<PlanConstraint> ConstraintsOf(IReadOnlyList<ConstraintRule>? rules) =>
+        ConstraintRules.For(rules ?? settings.Now.Values.Constraints, fleet.State);
 
     /// <summary>Null until the cluster was measured.</summary>
     public async Task<PlanningInput?> InputAsync(ScoringOptions scoring, IReadOnlyList<SegmentId>? only, CancellationToken cancellation)

@@ -24,12 +24,13 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanningInputs inputs
     public async Task<SettingsPreview> PreviewAsync(SettingsValues values, CancellationToken cancellation)
     {
         var now = settings.Now;
-        var problems = SettingsCatalog.Problems(values, now.Values);
+        var problems = settings.Problems(values);
         if (problems.Count > 0)
         {
             return new SettingsPreview(problems, [], []);
         }
 
+        values = settings.Bound(values);
         var effects = new List<string>();
         var (scoring, planning) = (settings.Start.ScoringWith(values), settings.Start.PlanningWith(values));
         if (await TryAsync(now.Scoring, now.Planning, now.Values.Constraints, cancellation) is { } before && await TryAsync(scoring, planning, values.Constraints, cancellation) is { } after)

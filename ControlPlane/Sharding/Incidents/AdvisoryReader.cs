@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
@@ -11,7 +12,7 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents;
 /// <summary>Collects the inputs of <see cref="AdvisoryConditions"/>.</summary>
 internal sealed class AdvisoryReader(
     ClientHistory clients, IForecastReader forecasts, IForecastTrigger schedule, ModelClock clock, TimeProvider realTime,
-    IJobStatus jobs)
+    IJobStatus jobs, SettingsStore settings)
 {
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
 
@@ -23,6 +24,7 @@ internal sealed class AdvisoryReader(
             .. state.Nodes.SelectMany(node => AdvisoryConditions.OfClients(node.Member.Name, FiguresOf(node))),
             .. AdvisoryConditions.OfForecast(age, schedule.Interval, forecasts.LatestResult(LoadMetric.Cpu)?.Skill?.HourAhead),
             .. AdvisoryConditions.OfMigrations(state.Migrations, state.Halted),
+            .. AdvisoryConditions.OfConstraints(settings.Now.Values.Constraints, state),
             .. jobs.Failing.Select(AdvisoryConditions.OfFailedJob),
         ];
     }

@@ -93,7 +93,7 @@ internal sealed class WhatIfRunner(
             ForecastMaxAgeMinutes = options.ForecastMinutes + 15,
         };
         var pinned = change.Pinned.Select(s => new SegmentId((ushort)s)).ToHashSet();
-        var constraints = ConstraintRules.For(values.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
+        var constraints = ConstraintRules.For(values.Values.Constraints, fleet.State);
         var draining = fleet.State.Draining.ToHashSet();
         ControlReplay Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, 300, forecasts)
         {

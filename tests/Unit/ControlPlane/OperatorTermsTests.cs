@@ -13,7 +13,7 @@ public sealed class OperatorTermsTests
         var rule = new ConstraintRule("big", ConstraintKind.Pin, true, [], []) { Tags = ["{tenant-3}"] };
 
         Assert.Null(ConstraintRules.Problem(rule));
-        Assert.Equal(258, Assert.Single(ConstraintRules.For([rule], 1024, _ => null)[0].Segments).Value);
+        Assert.Equal(258, Assert.Single(ConstraintRules.SegmentsOf(rule, 1024, null)).Value);
         Assert.StartsWith("tags:", ConstraintRules.Problem(rule with { Tags = ["tenant-3"] }), StringComparison.Ordinal);
     }
 

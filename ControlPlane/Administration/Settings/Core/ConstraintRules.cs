@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 
@@ -29,11 +30,11 @@ internal static class ConstraintRules
         : null;
 
     /// <summary>Those that are switched on, as the planner takes them; segments and nodes that the cluster does not have are left out.</summary>
-    /// <param name="node">Id of a node by its name; null where there is none.</param>
-    public static IReadOnlyList<PlanConstraint> For(IReadOnlyList<ConstraintRule> rules, int segmentCount, Func<string, NodeId?> node, SlotLayout? layout = null) =>
+    public static IReadOnlyList<PlanConstraint> For(IReadOnlyList<ConstraintRule> rules, FleetState cluster) =>
     [
         .. rules.Where(r => r.Enabled).Select(r => new PlanConstraint(
-            r.Name, r.Kind, SegmentsOf(r, segmentCount, layout).ToHashSet(), r.Nodes.Select(node).OfType<NodeId>().ToHashSet())),
+            r.Name, r.Kind, SegmentsOf(r, cluster.Map.SegmentCount, cluster.OwnLayout).ToHashSet(),
+            ConstraintTargets.NodesOf(r, cluster).ToHashSet())),
     ];
 
     /// <summary>The segments that a constraint names, by number or by hash tag.</summary>

@@ -30,9 +30,12 @@ internal static class SettingsJson
     /// </summary>
     public static SettingsValues? Undo(SettingsValues before, SettingsValues changed, SettingsValues now)
     {
-        var (old, then, present) = (Node(before), Node(changed), Node(now));
+        var (old, then) = (Node(before), Node(changed));
         var names = then.Where(p => !JsonNode.DeepEquals(p.Value, old[p.Key])).Select(p => p.Key).ToList();
-        return names.Exists(n => !JsonNode.DeepEquals(present[n], then[n])) ? null
+
+        // A binding that the server added later is no change by a person.
+        var (written, present) = (Node(Unbound(changed)), Node(Unbound(now)));
+        return names.Exists(n => !JsonNode.DeepEquals(present[n], written[n])) ? null
             : Overlay(now, new JsonObject(names.Select(n => KeyValuePair.Create(n, old[n]?.DeepClone()))));
     }
 
@@ -47,6 +50,9 @@ internal static class SettingsJson
 
         return node.Deserialize<T>(Options)!;
     }
+
+    private static SettingsValues Unbound(SettingsValues values) =>
+        values with { Constraints = [.. values.Constraints.Select(rule => rule with { Bindings = [] })] };
 
     private static JsonObject Node(SettingsValues values) => JsonSerializer.SerializeToNode(values, Options)!.AsObject();
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.Tables;
 using ShardConsole.ControlPlane.Platform.Tables.Yaml;
@@ -10,7 +11,7 @@ using ShardConsole.ControlPlane.Prediction.Calendar;
 namespace ShardConsole.ControlPlane.Api.Configuration.Core;
 
 /// <param name="Defaults">The settings of the start, to which pruning returns.</param>
-internal sealed record ConfigurationLimits(SettingsValues Defaults, int SegmentCount, int MaxWebhooks);
+internal sealed record ConfigurationLimits(SettingsValues Defaults, int SegmentCount, int MaxWebhooks, FleetState Cluster);
 
 /// <summary>The edits that make the stored state match a file.</summary>
 /// <param name="StoresThreshold">Whether the threshold is stored afterwards, even if it equals the default.</param>
@@ -31,7 +32,8 @@ internal sealed record ConfigurationPlan(
             Policies = After(new SectionPlan<AutoApplyPolicy>(
                 "policies", next.Policies, p => p.Name, (policy, _) => KeyProblem.Of(SettingsCatalog.PolicyProblem(policy, next.Windows)))),
             Constraints = After(new SectionPlan<ConstraintRule>(
-                "constraints", next.Constraints, c => c.Name, (rule, _) => KeyProblem.Of(ConstraintRules.Problem(rule)))),
+                "constraints", next.Constraints, c => c.Name, (rule, _) => KeyProblem.Of(
+                    ConstraintRules.Problem(rule) ?? ConstraintTargets.Problem(rule, stored.Settings.Constraints, limits.Cluster)))),
             Servers = After(Servers(next.Servers)),
         };
         if (SettingsCatalog.Problems(next, stored.Settings).FirstOrDefault() is { Value: [var problem, ..], Key: var key })

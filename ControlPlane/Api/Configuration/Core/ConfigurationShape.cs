@@ -94,7 +94,7 @@ internal static class ConfigurationShape
         ["enabled"] = Enabled,
         ["tags"] = ListOf(new YamlText(1, 256), "Hash tags in quotes, such as \"{tenant-3}\"."),
         ["segments"] = ListOf(new YamlNumber(0, Slot.Count - 1, IsWhole: true), "Segment numbers."),
-        ["nodes"] = ListOf(new YamlText(1, 1000), "The nodes of an exclude constraint."),
+        ["nodes"] = ListOf(new YamlText(1, 1000), "The nodes of an exclude constraint: names, addresses or ids."),
         ["why"] = new YamlText(0, 500) { Default = "" },
     });
 

@@ -137,7 +137,7 @@ public sealed partial class SettingsPage
 
     private async Task EditConstraintAsync(ConstraintRule? rule)
     {
-        var parameters = new DialogParameters<ConstraintDialog> { { x => x.Rule, rule }, { x => x.NodeNames, [.. Queries.Nodes().Select(n => n.Name)] }, { x => x.SegmentCount, Queries.Map().SegmentCount } };
+        var parameters = new DialogParameters<ConstraintDialog> { { x => x.Rule, rule }, { x => x.Members, Queries.Nodes() }, { x => x.SegmentCount, Queries.Map().SegmentCount } };
         var dialog = await Dialogs.ShowAsync<ConstraintDialog>(rule is null ? "Add constraint" : $"Edit {rule.Name}", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false, Data: ConstraintRule edited })
         {
@@ -160,9 +160,9 @@ public sealed partial class SettingsPage
         return text.Length > 90 ? text[..90] + "…" : text;
     }
 
-    private static string WordsOf(ConstraintRule rule) => rule.Kind switch
+    private string WordsOf(ConstraintRule rule) => rule.Kind switch
     {
-        ConstraintKind.Exclude => $"Move nothing to {string.Join(", ", rule.Nodes)}",
+        ConstraintKind.Exclude => $"Move nothing to {string.Join(", ", NodeChoice.Of(rule, Queries.Nodes()).Select(node => node.Label))}",
         ConstraintKind.Pin => $"Never move {Named(rule)}",
         ConstraintKind.Together => $"Move {Named(rule)} only as a group",
         _ => $"Keep {Named(rule)} in different shards",

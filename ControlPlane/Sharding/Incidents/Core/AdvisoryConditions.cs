@@ -1,17 +1,19 @@
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
-/// <summary>Finds the conditions of forecasts, jobs, migrations and rates. Most open no incident, but have a Prometheus rule.</summary>
+/// <summary>Finds the conditions of forecasts, jobs, migrations, constraints and rates. Most have only a Prometheus rule.</summary>
 internal static class AdvisoryConditions
 {
     public const double DefaultSkillMargin = 0.05;
 
     private const double MinErrorsPerSecond = 1, MinErrorShare = 0.01, MaxLagBytes = 32e6;
-    private const int MaxForecastIntervals = 3;
+    private const int MaxForecastIntervals = 3, MaxLossesShown = 3;
 
     /// <param name="figures">Null if they are unknown.</param>
     public static IEnumerable<Condition> OfClients(string server, ClientFigures? figures)
@@ -54,6 +56,22 @@ internal static class AdvisoryConditions
             {
                 Page = new PageLink(Urls.Migrations, "View migrations"),
             };
+        }
+    }
+
+    public static IEnumerable<Condition> OfConstraints(IEnumerable<ConstraintRule> constraints, FleetState cluster)
+    {
+        foreach (var constraint in constraints.Where(constraint => constraint.Enabled))
+        {
+            if (ConstraintTargets.Losses(constraint, cluster).Take(MaxLossesShown).ToList() is [_, ..] losses)
+            {
+                var title = $"Constraint “{constraint.Name}” does not match the cluster";
+                yield return ConditionTable.ConstraintUnresolved.On("", title, string.Join(' ', losses)) with
+                {
+                    Instance = constraint.Name,
+                    Page = new PageLink(Urls.Constraints, "View constraints"),
+                };
+            }
         }
     }
 

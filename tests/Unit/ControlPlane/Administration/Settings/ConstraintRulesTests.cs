@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Unit.ControlPlane.Core.Planning;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
 
 namespace ShardConsole.Unit.ControlPlane.Administration.Settings;
 
@@ -35,10 +35,10 @@ public sealed class ConstraintRulesTests
                 new ConstraintRule("far", ConstraintKind.Pin, true, [1, 64], []),
                 new ConstraintRule("gone", ConstraintKind.Exclude, true, [], ["n1", "n9"]),
             ],
-            64, name => name == "n1" ? ClusterCase.Node(1) : null);
+            Reports.State());
 
         Assert.Equal(["far", "gone"], taken.Select(c => c.Name));
         Assert.Equal([new SegmentId(1)], taken[0].Segments);
-        Assert.Equal([ClusterCase.Node(1)], taken[1].Nodes);
+        Assert.Equal([Reports.N1], taken[1].Nodes);
     }
 }

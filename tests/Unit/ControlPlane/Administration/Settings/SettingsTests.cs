@@ -33,7 +33,7 @@ public sealed class SettingsTests : IDisposable
         await world.SetAsync(v => v with { ComfortZone = 0.5 });
 
         using var again = new SettingsStore(
-            world.Database, new SettingsStart(new ScoringOptions { ThresholdMillicores = 99 }, new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions()), world.Audit, world.Real);
+            world.Database, new SettingsStart(new ScoringOptions { ThresholdMillicores = 99 }, new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions()), world.Audit, world.Real, () => world.Fleet.State);
 
         Assert.Equal((99, 0.5), (again.Now.Values.ThresholdMillicores, again.Now.Values.ComfortZone));
     }

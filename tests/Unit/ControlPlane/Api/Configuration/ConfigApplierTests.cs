@@ -198,7 +198,7 @@ public sealed class ConfigApplierTests : IDisposable
         var webhooks = new WebhookDesk(
             world.Database, new WebhookStore(world.Database, options), sender, vault, world.Audit, options, time);
         var calendar = new EventDesk(world.Database, world.Audit, world.Database.Folder, time);
-        return new ConfigApplier(world.Database, world.Settings, calendar, webhooks, vault, options);
+        return new ConfigApplier(world.Database, world.Settings, calendar, webhooks, vault, options, world.Fleet);
     }
 
     private Task<ConfigurationResult> ApplyAsync(string text, bool prune = false) =>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -29,7 +30,7 @@ public sealed class SimulatedFleetDriverTests : IDisposable
         fleet = new SimulatedFleet(new SimulatedOptions { Nodes = 3, Segments = 64, Days = 1 }, MigrationLimits.Default, real);
         history = new HistoryStore(new FrameTable(database), new HistoryOptions(), clock);
         var intake = new LoadIntake(fleet, history, database, new IntakeOptions(), clock, real);
-        var settings = new SettingsStore(database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), options), audit, real);
+        var settings = new SettingsStore(database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), options), audit, real, () => FleetState.Unknown);
         var forecasts = new ForecastJob(
             history, new ForecastStore(database, new HistoryOptions()), new EventLearner(history, new EventDesk(database, audit, database.Folder, real), options), options, settings, new JobsOptions(),
             new ForecastStateFile(database.Folder, NullLogger<ForecastStateFile>.Instance), clock, real, NullLogger<ForecastJob>.Instance);

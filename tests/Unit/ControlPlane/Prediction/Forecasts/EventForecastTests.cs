@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Planning;
@@ -36,7 +37,7 @@ public sealed class EventForecastTests : IDisposable
         history = new HistoryStore(new FrameTable(database), new HistoryOptions(), clock);
         forecasts = new ForecastStore(database, new HistoryOptions());
         desk = new EventDesk(database, audit, database.Folder, real);
-        var settings = new SettingsStore(database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), options), audit, real);
+        var settings = new SettingsStore(database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), options), audit, real, () => FleetState.Unknown);
         start = () => new ForecastJob(
             history, forecasts, new EventLearner(history, desk, options), options, settings, new JobsOptions(), new ForecastStateFile(database.Folder, NullLogger<ForecastStateFile>.Instance), clock, real,
             NullLogger<ForecastJob>.Instance);

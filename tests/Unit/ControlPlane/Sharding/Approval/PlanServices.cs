@@ -36,6 +36,7 @@ internal static class PlanServices
             .AddSingleton<HistoryStore>().AddSingleton<LoadIntake>().AddSingleton<EpisodeStore>().AddSingleton<ForecastStore>()
             .AddSingleton<EventDesk>().AddSingleton<EventLearner>().AddSingleton<ForecastStateFile>().AddSingleton<ForecastJob>()
             .AddSingleton<ScoreKeeper>().AddSingleton<KeyGroupCache>().AddSingleton<TermsSource>().AddSingleton<DrainPlans>()
+            .AddSingleton<Func<FleetState>>(() => fleet.State)
             .AddSingleton<SettingsDesk>().AddSingleton<IScalingStatus, PlaneFindings>().AddTransient<PlanJob>()
             .AddSingleton(_ => new EstimateWorker(null!, null!, null!, null!, fleet, clock, time, NullLogger<EstimateWorker>.Instance))
             .BuildServiceProvider();

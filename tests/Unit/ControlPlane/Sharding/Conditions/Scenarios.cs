@@ -115,6 +115,7 @@ internal static class Scenarios
             [new(1, "p", 1, new(2), Reports.S1, Reports.S2, MigrationPhase.Shadowing, false, 0, 0, 0, 0, 0, 0, 0, [])]),
         ["scaling"] = Does(s => s.Findings.Alerts = [new("A resize failed", "The provisioner exited with 1.")]),
         ["configuration-refused"] = Does(s => s.Configuration.Alerts = [new("The file was not applied", "Line 3 is not YAML.")]),
+        ["constraint-unresolved"] = ExcludeLostNodeAsync,
         ["job-failed"] = Does(s => s.Findings.Failing = ["forecast"]),
         ["forecast-stale"] = Does(s => s.Forecasts.Forecast = Forecast with { MadeAt = TestClock.Start.AddHours(-1) }),
         ["skill-lost"] = Does(s => s.Forecasts.Result = new(Forecast, new([], []), new(-0.2, -0.2), [], 14)),
@@ -155,6 +156,13 @@ internal static class Scenarios
     {
         Findings = plan.Findings with { Wait = new(default, "n2 is too busy") { Refusal = FleetAnswer.CodeOf(FleetRefusal.OverComfort) } },
     };
+
+    private static Task ExcludeLostNodeAsync(ConditionScene scene)
+    {
+        // Only a cluster that has not responded accepts the name.
+        scene.World.Fleet.State = FleetState.Unknown;
+        return scene.World.SetAsync(values => values with { Constraints = [new("repair", ConstraintKind.Exclude, true, [], ["gone"])] });
+    }
 
     private static async Task FailPlanAsync(ConditionScene scene)
     {
