@@ -10,7 +10,7 @@ internal sealed record Invocation(ParseResult Parsed, ApiClient Api, Printer Pri
 {
     public Task<JsonElement> GetAsync(string path) => Api.GetAsync(path, Cancellation);
 
-    public Task<JsonElement> PostAsync(string path, object body) => Api.SendAsync(HttpMethod.Post, path, body, Cancellation);
+    public Task<JsonElement> PostAsync(string path, object? body) => Api.SendAsync(HttpMethod.Post, path, body, Cancellation);
 
     public Task<JsonElement> DeleteAsync(string path, string? reason) =>
         Api.SendAsync(HttpMethod.Delete, $"{path}?reason={Uri.EscapeDataString(reason ?? "")}", null, Cancellation);

@@ -20,8 +20,7 @@ internal sealed class MoveCommand
     private readonly Option<string> to = new("--to") { Description = "A shard, a node, a primary's address, or \"best\". Default: best" };
     private readonly Option<bool> pin = new("--pin") { Description = "Pin what has moved, so that no plan moves it again" };
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show the predicted effect, and propose nothing" };
-    private readonly Option<bool> approve = new("--approve") { Description = "Also approve the plan, which starts now" };
-    private readonly Option<string> at = new("--at") { Description = "Also approve the plan for a time, \"window\" or \"lowest-load\"" };
+    private readonly StartOptions starts = new();
     private readonly Option<string> reason = Verb.Reason(required: false);
     private readonly WaitOptions wait = new("the plan has ended");
 
@@ -30,13 +29,13 @@ internal sealed class MoveCommand
 
     private Command Build(Verb verb)
     {
-        wait.AddTo(verb.Command.With(segments, slots, keys, tags, to, pin, dryRun, approve, at, reason));
+        wait.AddTo(starts.AddTo(verb.Command.With(segments, slots, keys, tags, to, pin, dryRun)).With(reason));
         return verb.Runs(RunAsync);
     }
 
     private async Task<int> RunAsync(Invocation run)
     {
-        var (body, start) = (BodyOf(run.Parsed), StartOf(run.Parsed));
+        var (body, start) = (BodyOf(run.Parsed), starts.StartOf(run.Parsed, run.Parsed.GetValue(reason)));
         var (isDryRun, waits) = (run.Parsed.GetValue(dryRun), wait.IsRequested(run.Parsed));
         if (isDryRun && (start is not null || waits))
         {
@@ -100,17 +99,7 @@ internal sealed class MoveCommand
             : body;
     }
 
-    private ScheduleBody? StartOf(ParseResult parsed)
-    {
-        if (parsed.GetValue(at) is { } time)
-        {
-            return PlanCommands.ScheduleOf(time, parsed.GetValue(reason));
-        }
-
-        return parsed.GetValue(approve) ? new ScheduleBody(null, parsed.GetValue(reason), "now") : null;
-    }
-
-    private static List<int> Numbers(ParseResult parsed, Option<string[]> option) =>
+    public static List<int> Numbers(ParseResult parsed, Option<string[]> option) =>
     [
         .. (parsed.GetValue(option) ?? []).SelectMany(text => MoveRequest.ParseNumbers(text) ?? throw new StartupException(
             $"{option.Name} {text} is not a list of numbers from 0 to {Slot.Count - 1}. Write it as 7 or 7,16-31.")),
@@ -136,7 +125,7 @@ internal sealed class MoveCommand
     {
         if (proposal.Id is { } id)
         {
-            run.Print.Note($"Nothing moves until it is approved: shardconsole plans approve {PlanViews.ShortId(id)}");
+            PlanCommands.NoteApproval(run, id);
         }
     }
 }

@@ -7,16 +7,17 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Cli.Operator;
 
-/// <summary>"plans" with list, show, approve, schedule and reject.</summary>
+/// <summary>"plans": lists and shows plans, and decides on them.</summary>
 internal sealed class PlanCommands
 {
     private const int DefaultRows = 20;
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
-    private readonly Argument<string> id = new("plan") { Description = "The plan's id, or its first four or more digits" };
+    private readonly PlanArgument id = new();
     private readonly Option<string> optionalReason = Verb.Reason(required: false);
     private readonly Option<string> requiredReason = Verb.Reason(required: true);
     private readonly Option<int> limit = Verb.Limit(DefaultRows);
+    private readonly Option<bool> csv = new("--csv") { Description = "Print CSV" };
     private readonly WaitOptions wait = new("the plan has ended");
 
     private readonly Option<string> state = new("--state")
@@ -31,7 +32,7 @@ internal sealed class PlanCommands
     };
 
     public static Command Create(Func<CommandHost> host) =>
-        new PlanCommands().Build(new Verb("plans", "Lists and decides on plans.", host));
+        new PlanCommands().Build(new Verb("plans", "Lists, proposes and decides on plans.", host));
 
     /// <param name="text">The value of --at.</param>
     public static ScheduleBody ScheduleOf(string text, string? reason) => text switch
@@ -47,16 +48,28 @@ internal sealed class PlanCommands
     public static RemoteException NotExecuted(string why) =>
         new(ExitCodes.Unsupported, $"ShardConsole does not execute plans in this cluster. {why}");
 
+    public static void NoteApproval(Invocation run, string plan) =>
+        run.Print.Note($"Nothing moves until it is approved: shardconsole plans approve {PlanViews.ShortId(plan)}");
+
     private Command Build(Verb verb)
     {
         verb.Add("list", "Lists plans, the newest first.", ListAsync).With(state, limit);
-        wait.AddTo(verb.Add("show", "Shows a plan with its actions and its history.", ShowAsync).With(id));
-        wait.AddTo(verb.Add("approve", "Starts a proposed or scheduled plan now.", ApproveAsync).With(id, optionalReason));
-        wait.AddTo(verb.Add("schedule", "Approves a plan for a later start, or retimes it.", ScheduleAsync).With(id, at, optionalReason));
-        verb.Add("reject", "Rejects a plan.", RejectAsync).With(id, requiredReason);
-        verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync).With(id, requiredReason);
+        wait.AddTo(verb.Add("show", "Shows a plan with its actions and its history.", ShowAsync).With(id.Argument));
+        verb.Add("slots", "Lists a plan's moves as slots with source and target, for other tools.", SlotsAsync).With(id.Argument, csv);
+        new ProposalCommands().AddTo(verb);
+        wait.AddTo(verb.Add("approve", "Starts a proposed or scheduled plan now.", ApproveAsync).With(id.Argument, optionalReason));
+        wait.AddTo(verb.Add("schedule", "Approves a plan for a later start, or retimes it.", ScheduleAsync)
+            .With(id.Argument, at, optionalReason));
+        verb.Add("unschedule", "Withdraws a scheduled plan's approval.", run => PostAsync(run, "unschedule")).With(id.Argument);
+        verb.Add("reject", "Rejects a plan.", RejectAsync).With(id.Argument, requiredReason);
+        verb.Add("stop", "Stops a running plan. Completed moves stay, and moves in flight may still complete.", StopAsync)
+            .With(id.Argument, requiredReason);
+        verb.Add("pin", "Pins what a manual plan has moved.", run => PostAsync(run, "pin")).With(id.Argument);
+        verb.Add("unpin", "Removes the pin of a manual plan.", run => PostAsync(run, "unpin")).With(id.Argument);
+        verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync)
+            .With(id.Argument, requiredReason);
         verb.Add("acknowledge", "Acknowledges that a plan missed its promise, so that policies act again.", AcknowledgeAsync)
-            .With(id, requiredReason);
+            .With(id.Argument, requiredReason);
         return verb.Runs(run => ListAsync(run, null, DefaultRows));
     }
 
@@ -71,13 +84,32 @@ internal sealed class PlanCommands
 
     private async Task<int> ShowAsync(Invocation run)
     {
-        var plan = await run.GetAsync(PathOf(run));
+        var plan = await run.GetAsync(id.PathOf(run));
         if (wait.IsRequested(run.Parsed))
         {
-            return await run.WaitAsync(wait, () => PollAsync(run, PathOf(run)));
+            return await run.WaitAsync(wait, () => PollAsync(run, id.PathOf(run)));
         }
 
         run.Print.Result(plan, () => PlanViews.Detail(run.Print, plan.Read<PlanDetail>()));
+        return ExitCodes.Ok;
+    }
+
+    private async Task<int> SlotsAsync(Invocation run)
+    {
+        var path = $"{id.PathOf(run)}/slots";
+        if (!run.Parsed.GetValue(csv))
+        {
+            var rows = await run.GetAsync(path);
+            run.Print.Result(rows, () => PlanViews.Slots(run.Print, rows.Read<PlanSlotRow[]>()));
+            return ExitCodes.Ok;
+        }
+
+        if (run.Print.IsJson)
+        {
+            throw new StartupException("--csv cannot be combined with --json.");
+        }
+
+        run.Host.Output.Write(await run.Api.GetCsvAsync(path, run.Cancellation));
         return ExitCodes.Ok;
     }
 
@@ -87,18 +119,23 @@ internal sealed class PlanCommands
     private Task<int> ScheduleAsync(Invocation run) =>
         StartAsync(run, "schedule", ScheduleOf(run.Parsed.GetRequiredValue(at), run.Parsed.GetValue(optionalReason)));
 
-    private async Task<int> RejectAsync(Invocation run) =>
-        run.Report(await run.PostAsync($"{PathOf(run)}/reject", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+    private Task<int> RejectAsync(Invocation run) => PostWithReasonAsync(run, "reject");
 
-    private async Task<int> AcceptAsync(Invocation run) =>
-        run.Report(await run.PostAsync($"{PathOf(run)}/accept-fewer-copies", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+    private Task<int> StopAsync(Invocation run) => PostWithReasonAsync(run, "stop");
 
-    private async Task<int> AcknowledgeAsync(Invocation run) =>
-        run.Report(await run.PostAsync($"{PathOf(run)}/acknowledge", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+    private Task<int> AcceptAsync(Invocation run) => PostWithReasonAsync(run, "accept-fewer-copies");
+
+    private Task<int> AcknowledgeAsync(Invocation run) => PostWithReasonAsync(run, "acknowledge");
+
+    private Task<int> PostWithReasonAsync(Invocation run, string action) =>
+        PostAsync(run, action, new ReasonBody(run.Parsed.GetValue(requiredReason)));
+
+    private async Task<int> PostAsync(Invocation run, string action, object? body = null) =>
+        run.Report(await run.PostAsync($"{id.PathOf(run)}/{action}", body));
 
     private async Task<int> StartAsync(Invocation run, string action, object body)
     {
-        var path = PathOf(run);
+        var path = id.PathOf(run);
         if (await AdviceOnlyAsync(run) is { } why && (await run.GetAsync(path)).Read<PlanDetail>().Summary.Resize is null)
         {
             throw NotExecuted(why);
@@ -133,10 +170,4 @@ internal sealed class PlanCommands
         };
         return new WaitState([item], json, exitCode, $"{item.Name}: {Show.Word(plan.Summary.State)} ({plan.Log.LastOrDefault()?.Reason})");
     }
-
-    private string PathOf(Invocation run) =>
-        run.Parsed.GetRequiredValue(id) is var text && text.Length is >= 4 and <= 64 && text.All(char.IsAsciiHexDigit)
-            ? $"plans/{text.ToLowerInvariant()}"
-            : throw new StartupException(
-                $"\"{text}\" is not a plan's id, which has 4 to 64 hexadecimal digits. See \"shardconsole plans\".");
 }

@@ -21,6 +21,14 @@ internal static class PlanViews
             plan.Headline,
         }));
 
+    public static void Slots(Printer print, IEnumerable<PlanSlotRow> moves) => print.Table(
+        ["#", "SLOTS", "SOURCE", "SOURCE ID", "TARGET", "TARGET ID", "SIZE", "STATE"],
+        moves.Select(move => new Cell[]
+        {
+            move.Move, move.Slots, move.SourceAddress, move.SourceNode, move.TargetAddress, move.TargetNode, Show.Bytes(move.Bytes),
+            move.Outcome,
+        }));
+
     public static void Detail(Printer print, PlanDetail detail)
     {
         var plan = detail.Summary;

@@ -46,6 +46,16 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
         throw ResponseJson.Unexpected($"a list has more than {MaxPages} pages");
     }
 
+    /// <summary>Reads a list as CSV.</summary>
+    public async Task<string> GetCsvAsync(string path, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{path}?format=csv");
+        using var response = await SendAsync(request, HttpCompletionOption.ResponseContentRead, RequestTimeout, cancellation);
+        return response.Content.Headers.ContentType?.MediaType == "text/csv"
+            ? await response.Content.ReadAsStringAsync(cancellation)
+            : throw NotTheApi(response);
+    }
+
     /// <summary>Sends an optional JSON body and returns the JSON response.</summary>
     /// <param name="timeout">Replaces the usual limit, for a request that does its work before it responds.</param>
     public async Task<JsonElement> SendAsync(

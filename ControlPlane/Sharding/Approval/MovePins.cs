@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
@@ -12,6 +13,13 @@ internal sealed class MovePins(PlanStore plans, SettingsStore settings)
     private int? seenVersion;
 
     public static string NameOf(string plan) => $"plan {plan[..8]}";
+
+    /// <summary>A plan's completed moves whose segments are still on their targets.</summary>
+    public static List<Move> Arrived(PlanDetail plan, IReadOnlyList<ShardId> owners) =>
+    [
+        .. plan.Moves.Where(row => MoveOutcome.HasMoved(row.Outcome)).Select(row => row.Move)
+            .Where(move => owners.ElementAtOrDefault(move.Segment.Value) == move.To),
+    ];
 
     /// <summary>The settings with a plan's pin on exactly these moves; without the pin if there are none.</summary>
     public static SettingsValues With(SettingsValues values, string plan, IReadOnlyList<Move> moved)
