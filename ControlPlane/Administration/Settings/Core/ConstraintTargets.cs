@@ -101,8 +101,8 @@ internal static class ConstraintTargets
 
         return (cluster.Find(id), matches.FirstOrDefault(node => node.Id != id)) switch
         {
-            (null, null) => $"Node {name} (id {id}) is no longer in the cluster. Remove it from the constraint, or name its successor.",
-            (null, { } other) => $"Node {name} (id {id}) is no longer in the cluster. Another node has its name, and is excluded. "
+            (null, null) => $"Node {name} is no longer in the cluster. Remove it from the constraint, or name its successor.",
+            (null, { } other) => $"Node {name} is no longer in the cluster. Another node has its name, and is excluded. "
                 + $"To confirm that, select it in the console or write its id, {NodeNames.IdOf(other)}.",
             ({ } own, { } other) => $"Node {name} is now {own.Member.Name}, and another node has its former name. Both are excluded. "
                 + $"Select one in the console, or write its id: {NodeNames.IdOf(own)} for the original, {NodeNames.IdOf(other)} "

@@ -77,7 +77,7 @@ public sealed class ConstraintIdentityTests : IDisposable
         Assert.Empty((await ApplyAsync(Old)).Changes);
         Assert.Empty((await Applier.ApplyAsync(new(await Applier.ExportAsync(default), Prune: true), "ann", default)).Changes);
         Assert.True((await ApplyAsync($"{Old}\", \"10.0.0.1:7001")).Applied);
-        Assert.StartsWith($"Node {Old} (id {Original}) is no longer in the cluster.", Alert);
+        Assert.StartsWith($"Node {Old} is no longer in the cluster.", Alert);
 
         Serve((Original, New));
 
