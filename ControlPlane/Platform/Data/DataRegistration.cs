@@ -26,32 +26,26 @@ internal static class DataRegistration
     /// <exception cref="StartupException">A newer version has written it, or it is damaged.</exception>
     public static void Migrate(DataFolder folder, string? copy = null)
     {
-        var options = new DbContextOptionsBuilder<ControlPlaneDb>();
-        var path = copy ?? folder.DatabasePath;
-        Configure(options, path);
-        using var db = new ControlPlaneDb(options.Options);
+        using var db = new ControlPlaneDb(MigrationOptions(copy ?? folder.DatabasePath).Options);
         try
         {
-            var known = db.Database.GetMigrations().ToHashSet(StringComparer.Ordinal);
-            var strange = File.Exists(path) ? db.Database.GetAppliedMigrations().FirstOrDefault(m => !known.Contains(m)) : null;
-            if (strange is not null)
-            {
-                throw new StartupException($"{folder.DatabasePath} was written by a newer version (schema {strange}). Start that version, or name another folder with --data.");
-            }
-
-            db.Database.ExecuteSqlRaw("PRAGMA journal_mode=WAL");
-
-            // Even without a pending migration, Migrate builds two models and compares them.
-            if (db.Database.GetPendingMigrations().Any())
-            {
-                db.Database.Migrate();
-            }
+            SqliteSchema.Migrate(db, folder.DatabasePath);
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode == SQLitePCL.raw.SQLITE_BUSY)
+        {
+            throw new StartupException(
+                $"Another process has locked {folder.DatabasePath} for {BusySeconds} s. Let it finish or stop it, and try again.");
         }
         catch (SqliteException e)
         {
             throw new StartupException($"{folder.DatabasePath} cannot be opened ({e.Message}). Restore it, or name another folder with --data.");
         }
     }
+
+    /// <summary>The connection is not pooled, because its foreign keys are off.</summary>
+    public static DbContextOptionsBuilder<ControlPlaneDb> MigrationOptions(string path) => new DbContextOptionsBuilder<ControlPlaneDb>()
+        .UseSqlite(new SqliteConnectionStringBuilder(ConnectionString(path)) { ForeignKeys = false, Pooling = false }.ToString())
+        .AddInterceptors(FullSyncInterceptor.Instance);
 
     /// <summary>Chooses SQLite at <paramref name="path"/>.</summary>
     public static void Configure(DbContextOptionsBuilder options, string path) =>

@@ -16,6 +16,42 @@ public sealed class PostgresDatabaseTests
     private readonly PostgresServer server = PostgresServer.Shared;
 
     [Fact]
+    public void A_migration_that_loses_its_session_at_any_statement_is_completed_by_the_next()
+    {
+        const string Schema = """
+            SELECT string_agg(concat_ws(' ', table_schema, table_name, column_name, data_type), ','
+                ORDER BY table_schema, table_name, column_name)
+            FROM information_schema.columns WHERE table_schema IN ('public', 'hangfire')
+            """;
+        var url = server.CreateDatabase();
+        var root = server.SuperuserUrl(url);
+        PostgresServer.Execute(root, """
+            CREATE SCHEMA test; CREATE SEQUENCE test.statements MINVALUE -1000;
+            CREATE FUNCTION test.kill() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
+            BEGIN IF nextval('test.statements') = 0 THEN PERFORM pg_terminate_backend(pg_backend_pid()); END IF; END $$;
+            CREATE EVENT TRIGGER kill ON ddl_command_end EXECUTE FUNCTION test.kill()
+            """);
+
+        // Each attempt gets one statement further than the last, counted from what has been committed.
+        var (kills, committed) = (0, PostgresServer.Execute(root, Schema));
+        for (var allowed = 0; ; allowed++, kills++)
+        {
+            PostgresServer.Execute(root, $"SELECT setval('test.statements', {-1 - allowed})");
+            if (Record.Exception(PostgresServer.Open(url).Migrate) is not { } error)
+            {
+                break;
+            }
+
+            Assert.True(PostgresServer.Execute(root, "SELECT last_value FROM test.statements") is 0L, error.Message);
+            var now = PostgresServer.Execute(root, Schema);
+            (allowed, committed) = (Equals(now, committed) ? allowed : -1, now);
+        }
+
+        Assert.InRange(kills, 50, 1000);
+        Assert.Equal(PostgresServer.Execute(server.CreateMigrated(), Schema), PostgresServer.Execute(url, Schema));
+    }
+
+    [Fact]
     public void A_wrong_password_or_name_is_one_line()
     {
         var url = server.SuperuserUrl("postgres").Replace("root@", $"console:{PostgresServer.Password}@");
