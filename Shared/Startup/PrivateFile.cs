@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace ShardConsole.Shared.Startup;
 
@@ -18,6 +19,22 @@ public static partial class PrivateFile
         }
 
         return new FileStream(path, options);
+    }
+
+    /// <summary>Writes a file durably. A kill or a power failure leaves the old text or the new one. One writer at a time.</summary>
+    /// <exception cref="IOException">The text may not be on disk.</exception>
+    public static void Replace(string path, string text)
+    {
+        var draft = path + ".new";
+        File.Delete(draft);
+        using (var file = Create(draft))
+        {
+            file.Write(Encoding.UTF8.GetBytes(text));
+            Sync(file);
+        }
+
+        File.Move(draft, path, overwrite: true);
+        SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
     /// <exception cref="IOException">The data may not be on disk.</exception>

@@ -42,10 +42,18 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
     public static LocalClusterFile LoadOrCreate(string dataFolder, LocalClusterOptions options)
     {
         var path = PathOf(dataFolder);
-        if (!File.Exists(path))
+        var nodes = Path.Combine(dataFolder, "nodes");
+        PrivateFolder.Create(nodes);
+
+        // Earlier versions did not sync the two files, so either can be empty. Until a node has written something, new ones will do.
+        var isUnused = !Directory.EnumerateFiles(nodes, "*", SearchOption.AllDirectories).Any();
+        if (IsMissingOrEmpty(KeyPath(dataFolder)) && (isUnused || !File.Exists(path)))
         {
-            PrivateFolder.Create(Path.Combine(dataFolder, "nodes"));
-            CreateKey(dataFolder);
+            PrivateFile.Replace(KeyPath(dataFolder), Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)));
+        }
+
+        if (!File.Exists(path) || (isUnused && IsMissingOrEmpty(path)))
+        {
             var created = new LocalClusterFile(CurrentFormat, ChoosePorts(options), "");
 
             // Before they are kept: they never change afterwards.
@@ -72,12 +80,7 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
     }
 
     /// <summary>Writes the file whole: first beside it, then over it.</summary>
-    public void Save(string dataFolder)
-    {
-        var path = PathOf(dataFolder);
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(this, Json));
-        File.Move(path + ".new", path, overwrite: true);
-    }
+    public void Save(string dataFolder) => PrivateFile.Replace(PathOf(dataFolder), JsonSerializer.Serialize(this, Json));
 
     private static LocalClusterFile Read(string path)
     {
@@ -94,24 +97,7 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
 
     private static string PathOf(string dataFolder) => Path.Combine(dataFolder, "local-cluster.json");
 
-    private static void CreateKey(string dataFolder)
-    {
-        // An empty one is what a first start leaves that was killed right here.
-        var path = KeyPath(dataFolder);
-        if (new FileInfo(path) is { Exists: true, Length: > 0 })
-        {
-            return;
-        }
-
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        using var writer = new StreamWriter(path, options);
-        writer.Write(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)));
-    }
+    private static bool IsMissingOrEmpty(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
 
     private static List<LocalNode> ChoosePorts(LocalClusterOptions options) => Ports(1, options.Nodes, options);
 

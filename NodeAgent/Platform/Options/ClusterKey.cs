@@ -51,25 +51,10 @@ internal sealed class ClusterKey(string text)
     /// <exception cref="StartupException">It cannot be written.</exception>
     public static void Keep(string path, string text)
     {
-        var file = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            file.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         try
         {
             PrivateFolder.Create(Path.GetDirectoryName(Path.GetFullPath(path))!);
-            File.Delete(path + ".new");
-            using (var stream = new FileStream(path + ".new", file))
-            {
-                stream.Write(Encoding.UTF8.GetBytes(text));
-                stream.Flush();
-                PrivateFile.Sync(stream);
-            }
-
-            File.Move(path + ".new", path, overwrite: true);
-            PrivateFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            PrivateFile.Replace(path, text);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -255,6 +255,20 @@ public abstract class DatabaseContract : IDisposable
         Assert.Matches(@"^keys/key-.*\.xml$", Assert.Single(Documents.List(KeyRing.Folder)));
     }
 
+    [Theory]
+    [InlineData("keys/key-1.xml", "")]
+    [InlineData("keys/key-1.xml", "<key id=")]
+    [InlineData("keys/1.tmp", "")]
+    public void A_half_written_key_does_not_block_the_key_ring(string name, string text)
+    {
+        Documents.WriteText(name, text);
+        using var services = new ServiceCollection().AddDataProtection().PersistKeysTo(Database.Folder).Services.BuildServiceProvider();
+
+        var protector = services.GetDataProtector("test");
+
+        Assert.Equal("secret", protector.Unprotect(protector.Protect("secret")));
+    }
+
     private async Task<(bool Intact, long Rows)> VerifyAsync()
     {
         var verdict = await world.Audit.VerifyAsync(default);
