@@ -115,7 +115,9 @@ internal sealed partial class LocalClusterSupervisor(
         var pause = TimeSpan.FromSeconds(options.RestartSeconds);
         var patience = TimeSpan.FromSeconds(options.StopSeconds);
         var running = NodeProcess.Find(node.PidFile(dataFolder), node.Folder(dataFolder));
-        var replaces = running is not null && moved;
+
+        // The file has the new address before the nodes do, so after a kill in between only the command line is right.
+        var replaces = running is not null && (running.Arguments is { } arguments ? !arguments.Contains(controlPlane) : moved);
         if (replaces)
         {
             await replacing.WaitAsync(stopping);

@@ -22,6 +22,9 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>True when the process was already running.</summary>
     public bool Adopted { get; }
 
+    /// <summary>The command line of an adopted process; null where the system does not show it.</summary>
+    public IReadOnlyList<string>? Arguments { get; private init; }
+
     /// <summary>Operating system's id.</summary>
     public int Id => process.Id;
 
@@ -57,26 +60,8 @@ internal sealed class NodeProcess : IDisposable
     public static NodeProcess? Find(string pidFile, string folder) => Find(pidFile, folder, HostSystem.IsLinux);
 
     /// <summary>Without /proc the start time is compared: a process that has reused the id is younger than the pid file.</summary>
-    internal static NodeProcess? Find(string pidFile, string folder, bool hasProcFs)
-    {
-        if (!File.Exists(pidFile) || !int.TryParse(File.ReadAllText(pidFile).Split('\n')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var id))
-        {
-            return null;
-        }
-
-        try
-        {
-            using var found = Process.GetProcessById(id);
-            var isNode = hasProcFs
-                ? File.ReadAllText($"/proc/{id}/cmdline").Split('\0').Contains(folder)
-                : found.StartTime.ToUniversalTime() <= File.GetLastWriteTimeUtc(pidFile) + FileTimeResolution;
-            return isNode ? new NodeProcess(Process.GetProcessById(id), adopted: true) : null;
-        }
-        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException or InvalidOperationException or System.ComponentModel.Win32Exception)
-        {
-            return null;
-        }
-    }
+    internal static NodeProcess? Find(string pidFile, string folder, bool hasProcFs) =>
+        FindByPidFile(pidFile, folder, hasProcFs) ?? (hasProcFs ? FindStarting(pidFile) : null);
 
     /// <summary>Ends when the process has ended.</summary>
     public Task WaitForExitAsync(CancellationToken cancellation) => process.WaitForExitAsync(cancellation);
@@ -113,6 +98,61 @@ internal sealed class NodeProcess : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => process.Dispose();
+
+    private static NodeProcess? FindByPidFile(string pidFile, string folder, bool hasProcFs)
+    {
+        try
+        {
+            if (!File.Exists(pidFile) || ParseId(File.ReadAllText(pidFile).Split('\n')[0]) is not { } id)
+            {
+                return null;
+            }
+
+            using var found = Process.GetProcessById(id);
+            var arguments = hasProcFs ? ArgumentsOf(id) : null;
+            var isNode = arguments?.Contains(folder)
+                ?? found.StartTime.ToUniversalTime() <= File.GetLastWriteTimeUtc(pidFile) + FileTimeResolution;
+            return isNode ? new NodeProcess(Process.GetProcessById(id), adopted: true) { Arguments = arguments } : null;
+        }
+        catch (Exception e) when (IsGoneOrForeign(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A server takes its folder and its ports before it writes its pid file, and loading its data can take minutes.</summary>
+    private static NodeProcess? FindStarting(string pidFile)
+    {
+        static string? MountsOf(int id) => new FileInfo($"/proc/{id}/ns/mnt").LinkTarget;
+
+        foreach (var id in Directory.EnumerateDirectories("/proc").Select(path => ParseId(Path.GetFileName(path))).OfType<int>())
+        {
+            try
+            {
+                // The same path in a container is another file.
+                var arguments = ArgumentsOf(id);
+                if (arguments.Zip(arguments.Skip(1)).Any(pair => pair.First is "--pid-file" or "--pidfile" && pair.Second == pidFile)
+                    && MountsOf(id) == MountsOf(Environment.ProcessId))
+                {
+                    return new NodeProcess(Process.GetProcessById(id), adopted: true) { Arguments = arguments };
+                }
+            }
+            catch (Exception e) when (IsGoneOrForeign(e))
+            {
+                // It is not the node.
+            }
+        }
+
+        return null;
+    }
+
+    private static int? ParseId(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : null;
+
+    private static string[] ArgumentsOf(int id) => File.ReadAllText($"/proc/{id}/cmdline").Split('\0');
+
+    private static bool IsGoneOrForeign(Exception e) =>
+        e is IOException or ArgumentException or UnauthorizedAccessException or InvalidOperationException
+            or System.ComponentModel.Win32Exception;
 
     private static void Forward(string? line, Action<string> log)
     {
