@@ -16,6 +16,9 @@ internal static class StateRestore
 {
     public const string Reason = "the control plane was restored from a backup";
 
+    /// <summary>The subfolder in which a restore prepares its files. One that was killed leaves it behind.</summary>
+    public const string Staging = "restore.partial";
+
     private const string By = "command line";
 
     /// <exception cref="StartupException">The folder exists and is not empty.</exception>
@@ -35,7 +38,7 @@ internal static class StateRestore
         CancellationToken cancellation)
     {
         // Inside the folder, which may be a mount point.
-        var staging = Path.Combine(path, "restore.partial");
+        var staging = Path.Combine(path, Staging);
         PrivateFolder.Create(path);
         PrivateFolder.Create(staging);
         try
