@@ -14,6 +14,9 @@ internal sealed class KeySampler(
 {
     private const int ElementsPerKey = 5, SlotsAtOnce = 64;
 
+    /// <summary>A sample stands for a slot that has this share of its keys in database 0.</summary>
+    private const double TypicalShare = 0.9;
+
     /// <summary>A saturated server answers slowly, and its poll must not wait for more samples.</summary>
     private static readonly TimeSpan SampleFor = TimeSpan.FromMilliseconds(250);
 
@@ -37,7 +40,8 @@ internal sealed class KeySampler(
             }
         }
 
-        groups.Refusal = refusals.Values.FirstOrDefault()?.Reason;
+        groups.Refusal = refusals.Values.FirstOrDefault()?.Reason ?? primaries.Where(primary => primary.Now!.Info.HasOtherDatabases)
+            .Select(primary => $"{primary.Name} has keys outside database 0, whose names are unknown.").FirstOrDefault();
     }
 
     /// <summary>The bytes of a slot of a primary.</summary>
@@ -55,8 +59,13 @@ internal sealed class KeySampler(
         {
             var keys = await SlotKeys.SampleAsync(client.To(primary), due.Slot.Slot, due.Keys, ElementsPerKey);
             var sample = keys.ConvertAll(key => new SampledKey(KeyName.Of(key.Name), key.Bytes));
-            sizes.Record(info, due.Slot, now, sample.ConvertAll(key => key.Bytes));
-            groups.Record(due.Slot.Slot, sample, due.Slot.Keys, MemoryAccount.Dataset(info));
+            var listable = info.HasOtherDatabases
+                ? await SlotKeys.CountAsync(client.To(primary), SlotSet.Of([due.Slot.Slot])) : due.Slot.Keys;
+            var share = Math.Min(1, listable / Math.Max(1.0, due.Slot.Keys));
+            sizes.Record(info, due.Slot, now, sample.ConvertAll(key => key.Bytes), share);
+
+            // The key groups divide a slot's load and memory by its sample, so the sample has to be typical.
+            groups.Record(due.Slot.Slot, share >= TypicalShare ? sample : [], due.Slot.Keys, MemoryAccount.Dataset(info));
             slowLogs.Weigh(primary, due.Slot, sample, now);
         }
 

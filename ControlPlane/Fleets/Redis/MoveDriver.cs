@@ -79,11 +79,14 @@ internal sealed class MoveDriver(
         var counts = new JobCounts(null, null);
         try
         {
-            async Task<long?> OnAsync(ShardId shard) =>
-                view.Find(shard) is { } found ? await SlotKeys.CountAsync(client.To(found.Primary), move.Job!.Slots) : null;
+            async Task<long?> OnAsync(ShardId shard, Func<ServerConnection, SlotSet, Task<long>> count) =>
+                view.Find(shard) is { } found ? await count(client.To(found.Primary), move.Job!.Slots) : null;
 
-            counts = counts with { Target = await OnAsync(move.To) };
-            return view.Owns(move.To, move.Job!.Slots) ? counts with { Source = await OnAsync(move.From) } : counts;
+            // Only the owner can count other databases. The source's database 0 stands for all: Valkey empties them in one step.
+            var isHandedOver = view.Owns(move.To, move.Job!.Slots);
+            var countsAll = isHandedOver && move.Job.SpansDatabases;
+            counts = counts with { Target = await OnAsync(move.To, countsAll ? SlotKeys.CountInAllDatabasesAsync : SlotKeys.CountAsync) };
+            return isHandedOver ? counts with { Source = await OnAsync(move.From, SlotKeys.CountAsync) } : counts;
         }
         catch (ServerException e)
         {

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
@@ -53,9 +54,11 @@ internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
         try
         {
             var source = client.To(measurement.Source);
+            Task<long> CountAsync(SlotSet slots) => measurement.Source.Now!.Info.HasOtherDatabases
+                ? SlotKeys.CountInAllDatabasesAsync(source, slots) : SlotKeys.CountAsync(source, slots);
             async Task<(ulong, MoveSize)> SizeAsync(SlotMove move) => (move.Id, measurement.Weigh
                 ? await new SlotWeigher(source, cancellation).WeighAsync(move.Slots)
-                : new MoveSize(await SlotKeys.CountAsync(source, move.Slots), null));
+                : new MoveSize(await CountAsync(move.Slots), null));
             var batches = measurement.Moves.Chunk(measurement.Weigh ? 1 : CountedAtOnce);
             foreach (var batch in batches.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
             {

@@ -83,7 +83,9 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
             foreach (var (key, (size, error)) in sizes)
             {
                 logs.WeighFrom = error is null or { Fault: ServerFault.Refused } ? now : now + PauseAfterRefusal;
-                if (size is not null)
+
+                // The logs name no database, so a key that database 0 lacks may be in another.
+                if (size is not null && !(size.IsNull && info.HasOtherDatabases))
                 {
                     logs.Found.Weigh(KeyName.Of(key), size.IsNull ? 0 : (long)size, now);
                 }

@@ -142,7 +142,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         {
             Jobs = jobs,
             Users = users,
-            Counters = counted?.OrEven(owned, info.Keys),
+            Counters = counted?.OrEven(owned, info),
             Footprints = counted is null ? [] : server.TakeFootprints(),
             IsCalm = depth.HasFlag(PollDepth.Load) && schedule.Add(info, at, counted is not null),
             PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,

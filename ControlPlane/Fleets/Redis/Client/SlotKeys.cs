@@ -1,9 +1,11 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
 /// <summary>Counts and weighs the keys of slots. Commands are sent in small batches, so that clients are served in between.</summary>
+/// <remarks>ShardConsole needs no right to SELECT, so all but <see cref="CountInAllDatabasesAsync"/> see only database 0.</remarks>
 internal static class SlotKeys
 {
     private const int BatchSize = 256;
@@ -19,6 +21,30 @@ internal static class SlotKeys
         }
 
         return keys;
+    }
+
+    /// <summary>Counts with CLUSTER SLOT-STATS, which covers every database, but only the slots that the server owns.</summary>
+    /// <exception cref="ServerException">The server refuses the command, or does not own all of the slots.</exception>
+    public static async Task<long> CountInAllDatabasesAsync(ServerConnection server, SlotSet slots)
+    {
+        const string Unknown = "Keys outside database 0 cannot be counted.";
+        async Task<List<SlotCounters>> ReadAsync(Shared.Cluster.SlotRange range)
+        {
+            var (reply, error) = await server.AskRawAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", range.First, range.Last).OrErrorAsync();
+            using var leased = reply ?? throw new ServerException(error!.Fault, $"{Unknown} {error.Message}");
+            var read = new List<SlotCounters>();
+            SlotStatsReply.AddTo(read, leased, default);
+            return read;
+        }
+
+        var counted = new List<SlotCounters>();
+        foreach (var batch in slots.Slots.Chunk(BatchSize))
+        {
+            counted.AddRange((await Task.WhenAll(SlotSet.Of(batch).Ranges.Select(ReadAsync))).SelectMany(read => read));
+        }
+
+        return counted.Count == slots.Count ? counted.Sum(slot => slot.Keys)
+            : throw new ServerException(ServerFault.Refused, $"{Unknown} The server does not own all of the slots {slots.Brief()}.");
     }
 
     /// <summary>The first keys of a slot; fewer if their names are long.</summary>

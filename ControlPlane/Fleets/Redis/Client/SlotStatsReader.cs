@@ -9,9 +9,19 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters>? Slots)
 {
     /// <summary>The same, with a server's keys spread evenly where they are not counted.</summary>
-    public ImmutableArray<SlotCounters> OrEven(SlotSet owned, long keys) =>
-        Slots ?? [.. owned.Slots.Select(
-            (slot, i) => new SlotCounters(slot, ((i + 1) * keys / owned.Count) - (i * keys / owned.Count), 0, 0, 0))];
+    public ImmutableArray<SlotCounters> OrEven(SlotSet owned, ServerInfo info)
+    {
+        if (Slots is not { } counted)
+        {
+            return Spread([.. owned.Slots.Select(slot => new SlotCounters(slot, 0, 0, 0, 0))], info.Keys);
+        }
+
+        // COUNTKEYSINSLOT counts only database 0.
+        return Stats is SlotStats.Denied or SlotStats.Unsupported ? Spread(counted, info.KeysOutsideDatabase0) : counted;
+    }
+
+    private static ImmutableArray<SlotCounters> Spread(ImmutableArray<SlotCounters> slots, long keys) => keys == 0 ? slots
+        : [.. slots.Select((slot, i) => slot with { Keys = slot.Keys + ((i + 1) * keys / slots.Length) - (i * keys / slots.Length) })];
 }
 
 /// <summary>Reads the counters of a server's slots in pieces. One reply for 5,000 slots would stall its clients for 4 ms.</summary>

@@ -118,10 +118,12 @@ internal sealed class ServerInfo
     /// <summary>Replicas that are online and acknowledged within the last two seconds.</summary>
     public int ResponsiveReplicas => OnlineReplicas.Count(line => PartOf(line, "lag") is "0" or "1" or "2");
 
-    /// <summary>Valkey 9 allows several databases in a cluster; commands about a slot's keys see only database 0.</summary>
+    /// <summary>Valkey 9 allows several databases in a cluster; of the commands about slots, only SLOT-STATS sees them all.</summary>
     public bool HasOtherDatabases => HighestDatabase > 0;
 
     public long Keys => Keyspace("keys");
+
+    public long KeysOutsideDatabase0 => Keys - Whole(PartOf(this["db0"], "keys"));
 
     /// <summary>The highest database with keys.</summary>
     public long HighestDatabase => Numbered("db").Select(f => Whole(f.Key[2..])).DefaultIfEmpty().Max();

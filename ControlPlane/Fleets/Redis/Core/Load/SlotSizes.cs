@@ -83,13 +83,15 @@ internal sealed class SlotSizes
 
     /// <summary>Stores a slot's sample. Calls for different slots may be concurrent.</summary>
     /// <param name="sizes">The memory of each sampled key.</param>
-    public void Record(ServerInfo info, SlotCounters slot, DateTimeOffset now, IReadOnlyList<long> sizes)
+    /// <param name="share">The share of the slot's keys from which the sample was drawn: those in database 0.</param>
+    public void Record(ServerInfo info, SlotCounters slot, DateTimeOffset now, IReadOnlyList<long> sizes, double share = 1)
     {
         var limit = Math.Max(CostlyKey.BigBytes, Outlier * sizes.Order().ElementAtOrDefault((sizes.Count - 1) / 2));
         var perKey = sizes.Where(size => size < limit).Average(size => (double?)size);
         samples[slot.Slot] = new Sample(now, slot.Keys, slot.BytesIn, Dataset(info), info.Number("evicted_keys"), perKey)
         {
             OutlierBytes = sizes.Where(size => size >= limit).Sum(size => size - perKey ?? 0),
+            Share = perKey is null ? 0 : share,
             IsWhole = sizes.Count >= slot.Keys,
             IsSearched = sizes.Count >= slot.Keys || sizes.Count > KeysPerSlot,
         };
@@ -140,7 +142,7 @@ internal sealed class SlotSizes
 
     /// <summary>The bytes that the samples of these slots account for. A slot without a sample adds nothing.</summary>
     public long SampledBytes(IEnumerable<int> slots) =>
-        (long)slots.Sum(slot => samples[slot] is { BytesPerKey: { } perKey } sample ? (sample.Keys * perKey) + sample.OutlierBytes : 0);
+        (long)slots.Sum(slot => samples[slot] is { BytesPerKey: { } perKey } s ? (s.Keys * s.Share * perKey) + s.OutlierBytes : 0);
 
     private static long Dataset(ServerInfo info) => MemoryAccount.Dataset(info);
 
@@ -153,13 +155,22 @@ internal sealed class SlotSizes
     private Func<SlotCounters, double> Estimates(ServerInfo info, IReadOnlyList<SlotCounters> slots, IReadOnlyList<CostlyKey> logged)
     {
         var named = logged.GroupBy(key => key.Name.Slot).ToDictionary(slot => slot.Key, slot => slot.Sum(key => key.Bytes ?? 0));
-        double Estimate(SlotCounters c, double perKey) => c.Keys == 0 ? 0 : c.MemoryBytes ?? Math.Max(
-            (c.Keys * (samples[c.Slot]?.BytesPerKey ?? perKey)) + (samples[c.Slot]?.OutlierBytes ?? 0), named.GetValueOrDefault(c.Slot));
+        double Unsampled(SlotCounters c) => c.Keys * (1 - (samples[c.Slot]?.Share ?? 0));
+        double Sampled(SlotCounters c) => samples[c.Slot] is { } s ? (c.Keys * s.Share * (s.BytesPerKey ?? 0)) + s.OutlierBytes : 0;
+        double Estimate(SlotCounters c, double perKey) =>
+            c.Keys == 0 ? 0 : c.MemoryBytes ?? Math.Max(Sampled(c) + (Unsampled(c) * perKey), named.GetValueOrDefault(c.Slot));
 
-        var unsampled = slots.Sum(c => samples[c.Slot]?.BytesPerKey is null ? c.Keys : 0);
-        var mean = (Dataset(info) - slots.Sum(c => Estimate(c, 0))) / Math.Max(1, unsampled);
+        var unsampled = slots.Sum(Unsampled);
+        var explained = slots.Sum(c => Estimate(c, 0));
+        var mean = (Dataset(info) - explained) / Math.Max(1, unsampled);
         var sampled = slots.Average(c => samples[c.Slot]?.BytesPerKey);
         mean = Math.Min(Math.Max(mean, LeastKeyBytes), 2 * sampled ?? double.MaxValue);
+        if (info.HasOtherDatabases)
+        {
+            // Their keys are never sampled, and can have any size. They get what the samples' errors cannot explain.
+            mean = Math.Max(mean, (Floor(info) - (MostFactor * explained)) / Math.Max(1, unsampled));
+        }
+
         return slot => Estimate(slot, mean);
     }
 
@@ -172,6 +183,9 @@ internal sealed class SlotSizes
     {
         /// <summary>What its few big keys add.</summary>
         public double OutlierBytes { get; init; }
+
+        /// <summary>The share of the slot's keys that <see cref="BytesPerKey"/> stands for.</summary>
+        public double Share { get; init; }
 
         public bool IsWhole { get; init; }
 

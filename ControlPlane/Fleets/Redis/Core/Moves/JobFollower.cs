@@ -44,6 +44,10 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
 
     private long StuckMs => now - Math.Max(job.SentUnixMs, Progress.CopiedUnixMs);
 
+    private string Overdue => job.SpansDatabases
+        ? $"The job did not finish within {DeadlineMs / 1000} s, and its progress outside database 0 is unknown."
+        : $"The job made no progress for {DeadlineMs / 1000} s.";
+
     /// <summary>The moves after a failed attempt: queued again, or ended after the last one.</summary>
     public static IEnumerable<SlotMove> Failed(IEnumerable<SlotMove> moves, Obstacle why, long now) => moves.Select(move =>
         move.Phase == MigrationPhase.Aborting || why.IsFinal ? move.Abort(now, why.Reason)
@@ -113,7 +117,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         : current.Any(m => m.Phase == MigrationPhase.Aborting)
         ? new JobStop("Another move of the same job was cancelled.", IsFailure: false)
         : listed.Exists(l => l.Job.IsImport && l.Job.Retries >= MostEngineRetries) ? new JobStop(Messages(), IsFailure: true)
-        : StuckMs > DeadlineMs ? new JobStop($"The job made no progress for {DeadlineMs / 1000} s. {Messages()}", IsFailure: true)
+        : StuckMs > DeadlineMs ? new JobStop($"{Overdue} {Messages()}", IsFailure: true)
         : null;
 
     private IEnumerable<SlotMove> Ended()

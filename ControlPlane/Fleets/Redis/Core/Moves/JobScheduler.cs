@@ -220,6 +220,7 @@ internal sealed class JobScheduler(
                 source.Primary.Now!.Setup.Dialect, SlotSet.Of(taken.SelectMany(m => m.Slots.Ranges)), source.Primary.Id, target.Primary.Id,
                 [.. target.Replicas.Select(r => r.Id)], now, taken.Sum(m => m.Keys), bytes)
             {
+                SpansDatabases = source.Primary.Now.Info.HasOtherDatabases,
                 SourceBefore = KeyRemovals.Of(source.Primary.Now.Info),
                 TargetBefore = KeyRemovals.Of(target.Primary.Now!.Info),
                 Expected = rates.For(taken.Sum(m => m.Keys), bytes),
@@ -228,7 +229,8 @@ internal sealed class JobScheduler(
                 MayEvict = mayEvict,
                 EvictsBytes = mayEvict > 0 ? MemoryRoom.Eviction(target.Primary.Now.Info, bytes) : 0,
             };
-            var reason = $"Copying {job.Slots.Count} slots from {source.Primary.Name} to {target.Primary.Name}.";
+            var reason = $"Copying {job.Slots.Count} slots from {source.Primary.Name} to {target.Primary.Name}."
+                + (job.SpansDatabases ? " The progress of keys outside database 0 is unknown." : "");
             next = next.With(taken.Select(m => m.Enter(MigrationPhase.Shadowing, now, reason) with { Job = job, NotBeforeUnixMs = 0 }));
             start.Add(job);
             busy.UnionWith([source.Id, target.Id]);

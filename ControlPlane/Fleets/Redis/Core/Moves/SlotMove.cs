@@ -88,6 +88,9 @@ internal sealed record SlotJob(
     MigrationDialect Dialect, SlotSet Slots, string Source, string Target, ImmutableArray<string> Replicas, long SentUnixMs, long Keys,
     long Bytes)
 {
+    /// <summary>The source had keys outside database 0. The target cannot count those until it owns the slots.</summary>
+    public bool SpansDatabases { get; init; }
+
     /// <summary>Why the job is being cancelled; null if it is not.</summary>
     public JobStop? Stop { get; init; }
 

@@ -64,6 +64,20 @@ public sealed class SlotSizesTests
         Assert.InRange(sizes.Due(Info(9000), slots, TestClock.Start).Sum(due => due.Keys), 100, 2600);
     }
 
+    [Theory]
+    [InlineData(30.5, 9, 11)]
+    [InlineData(1020, 900, 1000)]
+    public void Keys_of_other_databases_get_the_memory_that_the_samples_cannot_explain(double megabytes, int least, int most)
+    {
+        var (info, slots) = (Info(megabytes, "db0:keys=21\ndb1:keys=9"), Slots(0, 0, 0));
+        sizes.Record(info, slots[1], TestClock.Start, [100], share: 0.1);
+
+        var bytesOf = sizes.For(info, slots, []);
+
+        Assert.InRange(bytesOf(slots[1]), least * 1_000_000L, most * 1_000_000L);
+        Assert.Equal(10_000_000, bytesOf(slots[0]));
+    }
+
     private static long[] Sizes(int keys) => [.. Enumerable.Repeat(1_000_000L, keys)];
 
     private static ServerInfo Info(double megabytes, string keyspace = "") =>
