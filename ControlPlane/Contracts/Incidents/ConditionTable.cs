@@ -183,7 +183,9 @@ internal static class ConditionTable
         scope: ConditionScope.Comfort);
 
     public static readonly ConditionRule PlanWaiting = Row("plan-waiting", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 60, "a plan waits for a person, unless it has low priority. It is listed at once", "Review the plan.", item: "plan");
+        holdSeconds: 60, "a plan waits for a person, unless it has low priority; or an approved one is too late for its overload, "
+            + "or is only advice. It is listed at once",
+        "Review the plan.", item: "plan");
 
     public static readonly ConditionRule MovesPaused = Row("moves-paused", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "rebalancing was paused automatically", "Remove the cause, then resume.", scope: ConditionScope.Jobs);

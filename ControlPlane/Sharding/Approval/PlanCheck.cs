@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;

@@ -43,6 +43,10 @@ internal static class NodeNames
     /// <summary>The id as the cluster's own tools show it.</summary>
     public static string IdOf(FleetNode node) => node.ServerId.Length > 0 ? node.ServerId : node.Id.ToString();
 
+    /// <summary>Replaces node ids by names. The planner's rules know nodes only by id.</summary>
+    public static string In(string text, FleetState cluster) =>
+        cluster.Nodes.Aggregate(text, (named, node) => named.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));
+
     private static IEnumerable<string> OtherNamesOf(FleetNode node) => [.. node.Aliases, IdOf(node), node.Id.ToString()];
 
     private static string Listed(IEnumerable<string> names)

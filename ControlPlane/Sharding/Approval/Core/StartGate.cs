@@ -120,9 +120,7 @@ internal sealed class StartGate(FleetState cluster, SettingsValues settings, Dat
             return null;
         }
 
-        constraints ??= new PlanConstraints(ConstraintRules.For(
-            settings.Constraints, cluster.Map.SegmentCount, name => cluster.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id,
-            cluster.OwnLayout));
+        constraints ??= new PlanConstraints(ConstraintRules.For(settings.Constraints, cluster));
         var reasons = PlanPreconditionCheck.Forbidden(mandate.Plan, number, cluster.Map, constraints);
         return reasons.Count > 0 ? NodeNames.In(string.Join("; ", reasons), cluster) : null;
     }

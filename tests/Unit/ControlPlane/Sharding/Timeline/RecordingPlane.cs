@@ -33,7 +33,8 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false, p
         .AddSingleton<IForecastReader>(new FakeCluster(world.Fleet)).AddSingleton<IForecastTrigger>(new FakeCluster(world.Fleet))
         .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).AddSingleton(world.Get<EpisodeStore>())
         .AddSingleton(world.Forecasts).AddSingleton<ICapacityQueries, PlaneFindings>().AddSingleton<IPromises, PlaneFindings>()
-        .AddSingleton<IScalingStatus, PlaneFindings>().AddSingleton<ConfigurationStatus>().Add(further).BuildServiceProvider();
+        .AddSingleton<IScalingStatus, PlaneFindings>().AddSingleton<ConfigurationStatus>().AddSingleton(world.Get<CurrentFindings>())
+        .Add(further).BuildServiceProvider();
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();
