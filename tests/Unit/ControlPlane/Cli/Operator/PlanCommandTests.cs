@@ -2,7 +2,6 @@ using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
-using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Api;
