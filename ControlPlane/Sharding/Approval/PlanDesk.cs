@@ -91,7 +91,7 @@ internal sealed class PlanDesk(
             return new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State}; only a proposed plan can be edited.", plan.Id);
         }
 
-        if (drop.Concat(keep).FirstOrDefault(n => n < 1 || n > plan.Plan.ActionCount) is not 0 and var wrong)
+        if (drop.Concat(keep).Where(n => n < 1 || n > plan.Plan.ActionCount).ToList() is [var wrong, ..])
         {
             return new Outcome("invalid", $"{(drop.Contains(wrong) ? "drop" : "keep")}: the plan has no move {wrong}; its moves are 1..{plan.Plan.ActionCount}.");
         }
@@ -150,7 +150,7 @@ internal sealed class PlanDesk(
         if (plan is not null && settings.Now.Values.Constraints.Any(rule => rule.Enabled && rule.Name == MovePins.NameOf(plan.Id)))
         {
             return new Outcome(
-                "pinned", $"What plan {plan.Id[..4]} moved is pinned. Remove the constraint “{MovePins.NameOf(plan.Id)}” first.", plan.Id);
+                "pinned", $"What plan {plan.Id[..4]} moved is pinned. Unpin it first, which removes the constraint “{MovePins.NameOf(plan.Id)}”.", plan.Id);
         }
 
         return plan is null ? refusal! : await membership.UndoAsync(plan, by, cancellation);

@@ -10,7 +10,6 @@ using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Sharding.Approval;
-using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -99,11 +98,7 @@ public sealed partial class PlanPage
 
     private bool IsPinned => Settings.Current().Values.Constraints.Any(c => c.Enabled && c.Name == MovePins.NameOf(plan!.Summary.Id));
 
-    private List<Move> Arrived =>
-    [
-        .. plan!.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome)).Select(m => m.Move)
-            .Where(move => Queries.Map().Owners.ElementAtOrDefault(move.Segment.Value) == move.To),
-    ];
+    private IReadOnlyList<Move> Arrived => MovePins.Arrived(plan!, Queries.Map().Owners);
 
     private int SlotCount => plan!.Moves.Sum(m => SlotSet.Parse(m.Slots).Count);
 

@@ -11,6 +11,7 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Timeline;
