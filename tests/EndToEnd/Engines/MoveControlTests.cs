@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
@@ -29,6 +30,25 @@ public sealed class MoveControlTests
         Assert.DoesNotContain((await scene.Cluster.A.JobsAsync()).Concat(await scene.Cluster.B.JobsAsync()), job => job.IsLive);
         await scene.Steering.ReportsAsync(scene.Cluster.B, 6);
         await scene.AssertOwnerAsync(scene.Cluster.A);
+    }
+
+    [Theory]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task A_queued_move_gets_no_job_in_a_freeze_and_gets_one_after_it(Engine engine)
+    {
+        await using var scene = await Scene.StartAsync(engine);
+        Task SetWindowsAsync(params WindowRule[] windows) => scene.Steering.Get<SettingsStore>()
+            .ChangeAsync(now => (now.Values with { Windows = windows }, null), "ann", "", null, default);
+        await SetWindowsAsync(new WindowRule("sale", WindowKind.Freeze, true, [], default, default, "UTC"));
+
+        var move = await scene.Steering.MoveAsync(0, scene.Cluster.B, acceptFewerCopies: true);
+
+        await scene.Steering.WaitsAsync(move, "Freeze window sale");
+        await scene.Steering.ReportsAsync(scene.Cluster.B, 2);
+        Assert.Empty((await scene.Cluster.A.JobsAsync()).Concat(await scene.Cluster.B.JobsAsync()));
+        await SetWindowsAsync();
+        await scene.Steering.DoneAsync(move);
     }
 
     [Fact]

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
@@ -11,6 +14,7 @@ using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -74,6 +78,12 @@ internal sealed class Steering : IAsyncDisposable
             .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>().AddSingleton<EpisodeStore>()
             .AddSingleton<SegmentUseSource>(_ => Task.FromResult(SegmentUse.None))
             .AddSingleton<Func<SettingsValues>>(() => Settings).AddRedisFleet(Options, new FleetOptions());
+
+        // The gate's inputs. No plan is stored, so none needs access patterns.
+        builder.Services.AddSettings().AddSingleton(new SettingsStart(new(), new(), new(), new(), new())).AddSingleton<AuditTrail>()
+            .AddSingleton<PlanGates>().AddSingleton(provider => new PlanStore(
+                provider.GetRequiredService<IDbContextFactory<ControlPlaneDb>>(), new(), provider.GetRequiredService<AuditTrail>(),
+                provider.GetRequiredService<IFleet>(), null!));
         _ = Term is null ? null : builder.Services.AddSingleton(Term);
         host = builder.Build();
         Get<ILoadSink>().Taken += Reports.Enqueue;
