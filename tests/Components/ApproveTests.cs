@@ -27,12 +27,12 @@ public sealed class ApproveTests : ConsoleContext
     [Fact]
     public async Task While_all_is_halted_it_says_that_what_is_approved_waits()
     {
-        Cluster.Halted = true;
+        Desks.Preview = new(new PlanEta(null, [], null) { Obstacle = "rebalancing is paused by ann" });
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("Rebalancing is paused.", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("It has to wait: rebalancing is paused by ann.", TextOf(dialogs), StringComparison.Ordinal);
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
     }

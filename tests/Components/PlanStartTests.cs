@@ -29,6 +29,26 @@ public sealed class PlanStartTests : ConsoleContext
     }
 
     [Fact]
+    public async Task The_dialog_for_the_next_window_shows_its_time_and_warns_if_that_is_after_the_overload()
+    {
+        var (overload, window) = (Cluster.Now.AddHours(1), Cluster.Now.AddHours(3));
+        Desks.Preview = new(new PlanEta(window, [], window.AddMinutes(5)) { LateFor = overload });
+        var dialogs = Render<MudDialogProvider>();
+        var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
+        await page.FindAll(".head-actions button").Single(b => b.TextContent == "Schedule").ClickAsync(new());
+
+        var opening = page.FindAll(".schedule button").Single(b => b.TextContent == "In the next maintenance window").ClickAsync(new());
+
+        string When(DateTimeOffset at) => Zone.When(at, Cluster.Now);
+        Assert.Equal(
+            $"The overload is predicted for {When(overload)}, but the plan will not have run until {When(window.AddMinutes(5))}.",
+            dialogs.WaitForElement(".mud-alert").TextContent.Trim());
+        Assert.StartsWith($"The plan starts at {When(window)},", dialogs.Find("ol li").TextContent, StringComparison.Ordinal);
+        await dialogs.FindAll("button").Single(b => b.TextContent == "Back").ClickAsync(new());
+        await opening;
+    }
+
+    [Fact]
     public void Each_press_of_an_arrow_moves_the_start_by_a_step_and_it_stays_there()
     {
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));

@@ -51,6 +51,9 @@ internal sealed class HeatmapSource(
         // Scores follow a new forecast a moment later, and they decide where hot spots are marked.
         var hot = string.Join(',', queries.Shards().Where(s => s.CrossesAt is not null).Select(s => $"{s.Id}@{s.PeakAt?.UtcTicks}"));
 
+        // A plan's new time changes its effect.
+        hot += view.Mode == HeatmapMode.AfterPlan ? string.Join(',', queries.Shards().Select(s => Math.Round(s.PerStepAfterPlan.Sum()))) : "";
+
         // A failover changes no epoch.
         var map = $"{queries.Map().Epoch}.{maps.Timeline.ChangedAt?.ToUnixTimeMilliseconds()}";
         return $"{SequenceOf(view, queries.Summary().Now, queries.Summary().ClockFactor)}-{map}-{made}-{maxRows}-"

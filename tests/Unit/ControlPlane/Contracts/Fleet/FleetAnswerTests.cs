@@ -9,9 +9,9 @@ public sealed class FleetAnswerTests
 {
     [Fact]
     public void Refusal_codes_keep_their_released_spelling() => Assert.Equal(
-        "dead-node draining halted invalid limit no-orphan not-born not-empty not-member not-owner not-retained over-comfort refused "
-        + "replicas replicas-under-way retiring same-shard segment-under-way stale too-late unavailable unknown unknown-change "
-        + "unknown-migration unknown-shard unsupported version",
+        "constraint dead-node draining freeze halted invalid limit no-orphan not-born not-empty not-member not-owner not-retained "
+        + "over-comfort refused replicas replicas-under-way retiring same-shard segment-under-way stale too-late unavailable unknown "
+        + "unknown-change unknown-migration unknown-shard unsupported version",
         string.Join(' ', Enum.GetValues<FleetRefusal>().Select(r => FleetAnswer.Refuse(r, "").Code).Order(StringComparer.Ordinal)));
 
     [Fact]
