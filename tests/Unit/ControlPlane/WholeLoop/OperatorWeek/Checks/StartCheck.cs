@@ -1,0 +1,88 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Checks;
+
+/// <summary>Nothing starts that the manual forbids.</summary>
+internal sealed class StartCheck(Week week)
+{
+    /// <summary>Judges what has started since the previous call, and returns its number.</summary>
+    /// <param name="isDirect">It started within an operator's request.</param>
+    public async Task<int> CheckAsync(bool isDirect)
+    {
+        var starts = week.Cluster.Starts.ToList();
+        week.Cluster.Starts.Clear();
+        foreach (var start in starts)
+        {
+            var owners = isDirect ? [] : await OwnersAsync(start);
+            var text = $"{start.Text} starts{(owners.Count > 0 ? $" for {owners[0].Name}" : "")}";
+            week.Story.Tell($"  {text}");
+            week.Story.Reach(start.Kind);
+            foreach (var other in week.Book.All.Except(owners))
+            {
+                other.IsUndisturbed = false;
+            }
+
+            // Only a rollback that was requested directly can start later without a plan.
+            if (!isDirect && owners.Count == 0 && start.Plan is not "")
+            {
+                week.Story.Fail("work starts without a plan", text);
+            }
+
+            var objections = owners.DefaultIfEmpty().Select(plan => Objection(start, plan)).ToList();
+            if (!objections.Contains(null))
+            {
+                week.Story.Fail($"work starts despite {objections[0]}", text);
+            }
+        }
+
+        return starts.Count;
+    }
+
+    private static bool Explains(PlanDetail plan, Start start) => start.Kind switch
+    {
+        StartKind.Rollback => plan.Moves.Any(move => move.Move.Segment.Value == start.Segments[0]),
+        StartKind.LeaderTransfer => plan.Transfers.Any(one => one.Transfer.Shard.Value == start.Shard),
+        _ => plan.Replacements.Any(one => one.Replacement.Shard.Value == start.Shard),
+    };
+
+    // Where the cluster is not told the plan, any plan that contains the action may be its owner.
+    private async Task<List<KnownPlan>> OwnersAsync(Start start)
+    {
+        if (start.Plan is not null)
+        {
+            return week.Book.Find(start.Plan) is { } named ? [named] : [];
+        }
+
+        var owners = new List<KnownPlan>();
+        foreach (var plan in week.Book.All.Where(plan => plan.WasGoing))
+        {
+            owners.AddRange(Explains((await week.Plane.Plans.FindAsync(plan.Id, default))!, start) ? [plan] : []);
+        }
+
+        return owners;
+    }
+
+    private string? Objection(Start start, KnownPlan? plan)
+    {
+        if (week.Rules.Forbidding(start) is { } constraint)
+        {
+            return constraint.Pinned.Count > 0 ? "a pin" : "an exclusion";
+        }
+
+        // A resize that has ended still removes its empty servers, but not in a pause or a freeze.
+        var isCleanUp = start.Kind == StartKind.Removal && plan?.IsGoing != true;
+        var approval = plan is null || isCleanUp ? null : week.Book.ApprovalOf(plan);
+        if (plan is not null && !isCleanUp && (approval is null || plan.IsWithdrawn))
+        {
+            return "a missing or withdrawn approval";
+        }
+
+        if (start.Kind is StartKind.Provision or StartKind.Join && week.Rules.Mode != Mode.Scaling)
+        {
+            return "the lack of --allow-scaling";
+        }
+
+        return week.Rules.Obstacles(approval, week.Now).Select(obstacle => $"{obstacle}").FirstOrDefault();
+    }
+}

@@ -1,0 +1,40 @@
+using ShardConsole.ControlPlane.Fleets.Redis;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
+
+/// <summary>Runs the product's rules for jobs as <see cref="MoveDriver"/> does, and returns the commands instead of sending them.</summary>
+internal static class ValkeyJobs
+{
+    public const int BytesPerKey = 4000;
+
+    public const int SlotsPerSegment = Slot.Count / WeekShape.Segments;
+
+    public static List<int> SegmentsIn(SlotSet slots) =>
+    [
+        .. slots.Ranges.SelectMany(range => Enumerable.Range(range.First / SlotsPerSegment, (range.Last - range.First + 1) / SlotsPerSegment)),
+    ];
+
+    /// <summary>Returns the jobs to cancel.</summary>
+    public static Task<List<JobCancel>> FollowAsync(RedisFleet fleet) => fleet.UpdateAsync((ledger, view) =>
+    {
+        var steps = ledger.Jobs.Select(job =>
+            new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, new JobCounts(0, job[0].Job!.Keys)).Run()).ToList();
+        return (ledger.With(steps.SelectMany(step => step.Moves)), steps.Select(step => step.Cancel).OfType<JobCancel>().ToList());
+    });
+
+    public static Task<Schedule> ScheduleAsync(WeekPlane plane, WeekShape shape)
+    {
+        var fleet = plane.Get<RedisFleet>();
+        return fleet.UpdateAsync((ledger, view) =>
+        {
+            var sizes = ledger.Open.ToDictionary(move => move.Id, move => SizeOf(shape.BytesOf(move.Segment.Value)));
+            var next = new JobScheduler(ledger, view, fleet.Policy, sizes, segment => shape.BytesOf(segment.Value)).Run();
+            return (next.Ledger, next);
+        });
+    }
+
+    private static MoveSize SizeOf(long bytes) => new(bytes / BytesPerKey, bytes);
+}

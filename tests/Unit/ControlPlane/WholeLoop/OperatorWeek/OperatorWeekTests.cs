@@ -1,0 +1,91 @@
+using System.Globalization;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
+
+/// <summary>
+/// Runs drawn weeks of an operator against a model of docs/operations/plans-and-approval.md. SHARDCONSOLE_SOAK_FIRST and
+/// SHARDCONSOLE_SOAK_CASES choose the seeds of the long run.
+/// </summary>
+public sealed class OperatorWeekTests(ITestOutputHelper output)
+{
+    /// <summary>Fewer seeds need not reach every situation.</summary>
+    private const int SeedsForCoverage = 60;
+
+    private const int ListedSeeds = 20;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task A_week_goes_as_the_operator_decided(int seed)
+    {
+        var run = await RunAsync(seed);
+
+        Assert.True(run.Story.Violations.Count == 0, Tell(run));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task Many_weeks_go_as_the_operator_decided()
+    {
+        var runs = new List<Run>();
+        foreach (var seed in Enumerable.Range(Given("SHARDCONSOLE_SOAK_FIRST", 1), Given("SHARDCONSOLE_SOAK_CASES", SeedsForCoverage)))
+        {
+            runs.Add(await RunAsync(seed));
+        }
+
+        var reached = Enum.GetNames<Situation>().Concat(Enum.GetNames<StartKind>())
+            .ToDictionary(name => name, name => runs.Count(run => run.Story.Reached.Contains(name)));
+        output.WriteLine($"RESULT week seeds={runs.Count} {string.Join(' ', reached.Select(count => $"{count.Key}={count.Value}"))}");
+        var failed = runs.FindAll(run => run.Story.Violations.Count > 0);
+        if (failed.Count > 0)
+        {
+            Assert.Fail($"{failed.Count} of {runs.Count} weeks failed.\n{string.Join('\n', ByRule(failed))}\n\n{Tell(failed[0])}");
+        }
+
+        Assert.Empty(reached.Where(count => count.Value == 0 && runs.Count >= SeedsForCoverage).Select(count => count.Key));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_seed_repeats_its_week()
+    {
+        Assert.Equal((await RunAsync(5)).Story.Lines, (await RunAsync(5)).Story.Lines);
+        Assert.Equal((await RunAsync(6)).Story.Lines, (await RunAsync(6)).Story.Lines);
+    }
+
+    private static int Given(string variable, int otherwise) =>
+        Environment.GetEnvironmentVariable(variable) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : otherwise;
+
+    private static async Task<Run> RunAsync(int seed)
+    {
+        await using var week = new Week(seed);
+        try
+        {
+            await new WeekScript(week).RunAsync();
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // The other seeds still run, and the story shows what led to it.
+            week.Story.Fail($"{exception.GetType().Name} is thrown", $"{exception}");
+        }
+
+        return new Run(seed, week.Shape.Engine, week.Story);
+    }
+
+    private static IEnumerable<string> ByRule(List<Run> failed) =>
+        from run in failed
+        from violation in run.Story.Violations
+        group (run.Seed, violation.Detail) by $"{violation.Rule} ({run.Engine})" into rule
+        orderby rule.Key
+        select $"{rule.Key}, {rule.Count()} seeds: {string.Join(' ', rule.Take(ListedSeeds).Select(one => one.Seed))}\n    {rule.First().Detail}";
+
+    private static string Tell(Run run) => string.Join('\n', [
+        $"Seed {run.Seed} on {run.Engine}: {string.Join("; ", run.Story.Violations.Select(violation => violation.Rule))}",
+        .. run.Story.Lines.Take(run.Story.Violations.LastOrDefault()?.Line ?? 0)]);
+
+    private sealed record Run(int Seed, Engine Engine, Story Story);
+}

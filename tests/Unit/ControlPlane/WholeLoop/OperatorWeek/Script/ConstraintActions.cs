@@ -1,0 +1,109 @@
+using ShardConsole.ControlPlane.Api.Configuration;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Platform.Tables;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
+
+/// <summary>Adds and removes constraints, through the settings or a configuration file.</summary>
+internal sealed class ConstraintActions(Week week)
+{
+    private int constraints;
+
+    /// <summary>The former addresses of servers that no constraint has named.</summary>
+    public List<string> OutdatedNames { get; } = [];
+
+    private ISettingsDesk Desk => week.Plane.Get<ISettingsDesk>();
+
+    /// <summary>Forbids a move that an open plan has yet to make, if there is one.</summary>
+    public async Task ForbidAsync()
+    {
+        var plan = week.Book.All.LastOrDefault(plan => plan.IsOpen && plan.Summary.Moves > 0);
+        var detail = plan is null ? null : await week.Plane.Plans.FindAsync(plan.Id, default);
+        var move = detail?.Moves.LastOrDefault(move => move.Outcome is null);
+        var target = week.Cluster.Servers.FirstOrDefault(s => week.Cluster.IdOf(s) == move?.ToNode, week.Random.Pick(week.Cluster.Servers));
+        week.Story.Reach(Situation.ConstraintAgainstOpenPlan, move is not null);
+        await (week.Random.Chance(0.5)
+            ? AddAsync([move?.Move.Segment.Value ?? week.Random.Next(WeekShape.Segments)], [])
+            : AddAsync([], [target]));
+    }
+
+    public async Task<Constraint> AddAsync(IReadOnlyList<int> pinned, IReadOnlyList<int> excluded)
+    {
+        var constraint = new Constraint($"keep-{++constraints}", pinned, excluded);
+        var (action, refusal) = await SubmitAsync(constraint.Name, pinned, [.. excluded.Select(week.Cluster.NameOf)]);
+        if (refusal is null)
+        {
+            week.Rules = week.Rules with { Constraints = [.. week.Rules.Constraints, constraint] };
+        }
+        else
+        {
+            week.Story.Fail("a valid constraint is refused", $"{action}: {refusal}");
+        }
+
+        await week.RecordAsync(action);
+        return constraint;
+    }
+
+    public async Task ExcludeUnknownAsync()
+    {
+        var name = $"keep-{++constraints}";
+        var known = week.Cluster.NameOf(week.Random.Pick(week.Cluster.Servers));
+        var unknown = week.Random.Pick([known + "0", "localhost:6379", $"{week.Plane.Queries.Shards()[0].Id}", .. OutdatedNames]);
+        var (action, refusal) = await SubmitAsync(name, [], week.Random.Chance(0.3) ? [known, unknown] : [unknown]);
+        week.Story.Reach(Situation.UnknownName);
+        week.Story.Tell(refusal is null ? action : $"{action}: refused. {refusal}");
+        if (refusal is null)
+        {
+            week.Story.Fail("a constraint with an unknown name is accepted", action);
+            await RemoveAsync(name);
+        }
+        else if (!refusal.Contains(unknown, StringComparison.Ordinal))
+        {
+            week.Story.Fail("the refusal of an unknown name does not name it", refusal);
+        }
+    }
+
+    public async Task RemoveAllAsync()
+    {
+        foreach (var constraint in week.Rules.Constraints)
+        {
+            await RemoveAsync(constraint.Name);
+        }
+    }
+
+    private async Task RemoveAsync(string name)
+    {
+        var values = Desk.Current().Values;
+        var outcome = await Desk.SaveAsync(values with { Constraints = [.. values.Constraints.Where(c => c.Name != name)] }, null, "root", "", default);
+        Assert.True(outcome.Done, outcome.Detail);
+        week.Rules = week.Rules with { Constraints = [.. week.Rules.Constraints.Where(constraint => constraint.Name != name)] };
+        await week.RecordAsync($"remove the constraint {name}");
+    }
+
+    private async Task<(string Action, string? Refusal)> SubmitAsync(string name, IReadOnlyList<int> segments, IReadOnlyList<string> nodes)
+    {
+        var members = nodes.Count > 0
+            ? $"kind: exclude, nodes: [{string.Join(", ", nodes.Select(node => $"\"{node}\""))}]"
+            : $"kind: pin, segments: [{string.Join(", ", segments)}]";
+        var item = $"{{name: {name}, {members}}}";
+        if (week.Random.Chance(0.5))
+        {
+            var rule = new ConstraintRule(name, nodes.Count > 0 ? ConstraintKind.Exclude : ConstraintKind.Pin, true, segments, nodes);
+            var values = Desk.Current().Values;
+            var outcome = await Desk.SaveAsync(values with { Constraints = [.. values.Constraints, rule] }, null, "root", "", default);
+            return ($"save the constraint {item}", outcome.Done ? null : outcome.Detail);
+        }
+
+        try
+        {
+            await week.Plane.Get<ConfigApplier>().ApplyAsync(new ConfigurationBody($"constraints:\n  - {item}\n"), "root", default);
+            return ($"apply the constraint {item}", null);
+        }
+        catch (InputException refusal)
+        {
+            return ($"apply the constraint {item}", refusal.Message);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
+
+/// <summary>Changes windows, policies and switches. The model takes a change only if the product accepts it.</summary>
+internal sealed class SettingsActions(Week week)
+{
+    private const string PolicyName = "auto";
+
+    private static readonly TimeZoneInfo[] Zones = Array.ConvertAll(
+        ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"], TimeZoneInfo.FindSystemTimeZoneById);
+
+    private int windows;
+
+    private Random Random => week.Random;
+
+    private Rules Rules => week.Rules;
+
+    /// <summary>Adds a window with an edge in the next minute or two.</summary>
+    public Task AddNearWindowAsync(bool isFreeze)
+    {
+        var start = week.Now.AddSeconds(60 - week.Now.Second).AddMinutes(Random.Next(-1, 1) + (isFreeze ? 0 : 1));
+        return AddAsync(Draw(isFreeze, start, TimeSpan.FromMinutes(isFreeze ? Random.Pick(2, 30, 200) : Random.Pick(1, 1, 2, 60))));
+    }
+
+    /// <summary>Adds a window at night, which spans the clock change if there is one.</summary>
+    public Task AddNightWindowAsync()
+    {
+        var (isFreeze, zone) = (Random.Chance(0.4), Random.Chance(0.7) ? Zones.FirstOrDefault(ChangesClock) : null);
+        var days = isFreeze ? Random.Some(Enum.GetValues<DayOfWeek>(), 2).Union([DayOfWeek.Saturday]).ToList() : [];
+        var (from, to) = (new TimeOnly(Random.Next(21, 24), Random.Pick(0, 30)), new TimeOnly(Random.Next(4, 7), 0));
+        week.Story.Reach(Situation.ClockChangeInWindow, zone is not null);
+        return AddAsync(new Window($"w{++windows}", isFreeze, days, from, to, zone ?? Random.Pick(Zones)));
+    }
+
+    public Task AddAsync(Window window) => SaveAsync($"add {window}", Rules with { Windows = [.. Rules.Windows, window] });
+
+    public Window Draw(bool isFreeze, DateTimeOffset start, TimeSpan length)
+    {
+        DateTime Local(DateTimeOffset at, TimeZoneInfo zone) => TimeZoneInfo.ConvertTime(at, zone).DateTime;
+
+        // The manual does not say what an edge means in an hour that is skipped or repeated.
+        var zone = Random.Pick([.. Zones.Where(zone =>
+            !ChangesClock(zone) || (Local(start, zone).Hour is < 1 or > 3 && Local(start + length, zone).Hour is < 1 or > 3))]);
+        var (from, to) = (Local(start, zone), Local(start + length, zone));
+        var window = new Window($"w{++windows}", isFreeze, [], new(from.Hour, from.Minute), new(to.Hour, to.Minute), zone);
+        return Random.Next(4) switch
+        {
+            0 => window,
+            1 => window with { Days = [from.DayOfWeek, from.AddDays(2).DayOfWeek] },
+            _ => isFreeze ? window with { Day = DateOnly.FromDateTime(from) } : window,
+        };
+    }
+
+    public Task ChangeWindowAsync()
+    {
+        if (Rules.Windows.Count == 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        var old = Random.Pick(Rules.Windows);
+        var others = Rules.Windows.Where(window => window != old).ToList();
+        var isUsed = Rules.Policies.Any(policy => policy.Window == old.Name);
+        if (!isUsed && Random.Chance(0.4))
+        {
+            return SaveAsync($"remove {old}", Rules with { Windows = others });
+        }
+
+        var moved = Draw(old.IsFreeze, week.Now.AddMinutes(Random.Next(-60, 120)), TimeSpan.FromMinutes(Random.Pick(2, 61, 180)));
+        var next = !isUsed && Random.Chance(0.3) ? old with { IsEnabled = !old.IsEnabled } : moved with { Name = old.Name };
+        return SaveAsync($"change to {next}", Rules with { Windows = [.. others, next] });
+    }
+
+    public Task EnablePolicyAsync() => SaveAsync(
+        "enable a policy for all plans", Rules with { AllowsPolicies = true, Policies = [new Policy(PolicyName, true, 1000, [], "")] });
+
+    public async Task RestrictPolicyAsync()
+    {
+        if (Rules.Policies is not [var policy])
+        {
+            return;
+        }
+
+        Task ChangeAsync(string text, Policy next) => SaveAsync(text, Rules with { Policies = [next] });
+
+        async Task BindAsync()
+        {
+            await AddNearWindowAsync(isFreeze: false);
+            await ChangeAsync($"give the policy the window {Rules.Windows[^1].Name}", policy with { Window = Rules.Windows[^1].Name });
+        }
+
+        await Random.OneOfAsync(
+            (1, () => ChangeAsync("disable the policy", policy with { IsEnabled = false })),
+            (1, () => ChangeAsync("narrow the policy to one move", policy with { MaxMoves = 1 })),
+            (1, () => ChangeAsync("narrow the policy to low-priority plans", policy with { Kinds = ["rebalance"] })),
+            (1, () => SaveAsync("delete the policy", Rules with { Policies = [] })),
+            (1, () => SaveAsync("turn automatic approval off", Rules with { AllowsPolicies = false })),
+            (3, BindAsync));
+    }
+
+    public Task ToggleLeaderBalancingAsync() => week.Shape.Engine != Engine.Nodes ? Task.CompletedTask : SaveAsync(
+        $"turn leader balancing {(Rules.BalancesLeaders ? "off" : "on")}", Rules with { BalancesLeaders = !Rules.BalancesLeaders });
+
+    public Task ToggleTwoPersonRuleAsync()
+    {
+        // A person's plan that is already running continues.
+        foreach (var plan in week.Book.Going.Where(plan => plan is { Summary.State: PlanState.Running, Approval: { Policy: null } }))
+        {
+            plan.Approval = plan.Approval! with { SatisfiesTwoPersonRule = true };
+        }
+
+        return SaveAsync(
+            $"turn two-person approval {(Rules.NeedsTwoPeople ? "off" : "on")}", Rules with { NeedsTwoPeople = !Rules.NeedsTwoPeople });
+    }
+
+    public async Task SaveAsync(string action, Rules next)
+    {
+        var desk = week.Plane.Get<ISettingsDesk>();
+        var values = desk.Current().Values with
+        {
+            AutoApply = next.AllowsPolicies,
+            Steering = next.BalancesLeaders,
+            FourEyes = next.NeedsTwoPeople ? FourEyes.Always : FourEyes.Off,
+            Windows = [.. next.Windows.Select(RuleOf)],
+            Policies = [.. next.Policies.Select(p => new AutoApplyPolicy(p.Name, p.IsEnabled, p.MaxMoves, 1L << 40, 0, 0, p.Kinds, p.Window))],
+        };
+        var outcome = await desk.SaveAsync(values, null, "root", "", default);
+        if (outcome.Done)
+        {
+            week.Rules = next;
+        }
+        else
+        {
+            week.Story.Fail("valid settings are refused", $"{action}: {outcome.Detail}");
+        }
+
+        await week.RecordAsync(action);
+    }
+
+    private static WindowRule RuleOf(Window window) => new(
+        window.Name, window.IsFreeze ? WindowKind.Freeze : WindowKind.Maintenance, window.IsEnabled, window.Days, window.From, window.To,
+        window.Zone.Id, window.Day, window.Day);
+
+    private bool ChangesClock(TimeZoneInfo zone) =>
+        zone.GetUtcOffset(week.Shape.Start.AddDays(-2)) != zone.GetUtcOffset(week.Shape.End.AddDays(14));
+}
