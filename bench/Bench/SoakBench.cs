@@ -20,12 +20,12 @@ internal static partial class SoakBench
         var fsyncs = Given.Whole("--fsyncs", 200, "Syncs of a node at which it dies, each in a run of its own");
         var first = Given.Whole("--first", 1, "The sync to begin with");
         var rounds = Given.Whole("--rounds", 100, "Kills of each role in each phase of migrations");
-        var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator; the console's explorer gets four times as many");
+        var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator; the operator's week gets twice as many, and the console's explorer four times");
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
         var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
         var clusters = Given.Whole("--clusters", 12, "Clusters of real nodes with tiny thresholds");
         var repeats = Given.Whole("--repeats", 30, "Rounds of the default tier's tests that use real processes, sockets or time");
-        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices", "console", "flakes");
+        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices", "console", "week", "flakes");
         var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, repeats, seed, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(repeats), given.GetValue(seed), given.GetValue(only)));
         return command;
@@ -46,6 +46,7 @@ internal static partial class SoakBench
             new("loop", loops / 5, "Unit.ControlPlane", OfClass("OrdinaryDayTests"), [("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("loop", loops / 5, "Unit.ControlPlane", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("console", 4 * seeds, "Components", OfClass("ExplorerTests"), [("SHARDCONSOLE_SOAK_FIRST", seed), ("SHARDCONSOLE_SOAK_CASES", 4 * seeds)]),
+            new("week", 2 * seeds, "Unit.ControlPlane", OfClass("OperatorWeekTests"), [("SHARDCONSOLE_SOAK_FIRST", seed), ("SHARDCONSOLE_SOAK_CASES", 2 * seeds)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--thresholds", "drawn", "--profile", p], [])),

@@ -13,8 +13,6 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     /// <summary>Fewer seeds need not reach every situation.</summary>
     private const int SeedsForCoverage = 60;
 
-    private const int ListedSeeds = 20;
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -81,7 +79,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
         from violation in run.Story.Violations
         group (run.Seed, violation.Detail) by $"{violation.Rule} ({run.Engine})" into rule
         orderby rule.Key
-        select $"{rule.Key}, {rule.Count()} seeds: {string.Join(' ', rule.Take(ListedSeeds).Select(one => one.Seed))}\n    {rule.First().Detail}";
+        select $"{rule.Key}: seeds {string.Join(' ', rule.Select(one => one.Seed))}\n    {rule.First().Detail}";
 
     private static string Tell(Run run) => string.Join('\n', [
         $"Seed {run.Seed} on {run.Engine}: {string.Join("; ", run.Story.Violations.Select(violation => violation.Rule))}",

@@ -23,7 +23,7 @@ internal enum Situation
     RestartWhileRunning,
     FailureWhileRunning,
     ResizeHeld,
-    ClockChangeInWindow,
+    HeldAcrossClockChange,
 }
 
 /// <param name="Line">The number of the story's lines up to it.</param>

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Time.Testing;
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -57,6 +56,9 @@ internal sealed class Week : IAsyncDisposable
 
     /// <summary>The polls since the control plane started, a server failed or returned, or the members changed.</summary>
     public int SteadyPolls { get; set; }
+
+    /// <summary>The members that the console lists. One that has only just joined is not among them.</summary>
+    public List<int> ListedServers => [.. Cluster.Servers.IntersectBy(Plane.Queries.Nodes().Select(node => node.Id), Cluster.IdOf)];
 
     public async Task OpenAsync()
     {
@@ -149,7 +151,7 @@ internal sealed class Week : IAsyncDisposable
 
         await Book.ReadAsync();
         var started = await starts.CheckAsync(isDirect: false);
-        await Waits.CheckAfterPollAsync(isClusterBusy: started + inFlight.Count + Cluster.InFlight.Count > 0);
+        await Waits.CheckAfterPollAsync(isClusterBusy: started + inFlight + Cluster.InFlight > 0);
         ends.Check();
         Book.Settle();
     }
@@ -158,7 +160,7 @@ internal sealed class Week : IAsyncDisposable
     {
         // A pause suspends our nodes' migrations, and those can wait for hours.
         var isSuspended = Rules.IsPaused && Shape.Engine == Engine.Nodes;
-        if (Waits.QuietPolls < 1 || (Cluster.InFlight.Count > 0 && !isSuspended))
+        if (Waits.QuietPolls < 1 || (Cluster.InFlight > 0 && !isSuspended))
         {
             return Now;
         }

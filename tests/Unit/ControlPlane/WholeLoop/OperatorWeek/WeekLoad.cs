@@ -7,7 +7,7 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
 /// <param name="Millicores">The leaders' CPU for all of its segments together.</param>
 internal sealed record Rise(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<int> Segments, double Millicores, bool IsPredicted);
 
-/// <summary>The load that clients offer, and its forecast. The forecast is exact but for the unpredicted rises, and needs no training.</summary>
+/// <summary>The load that clients offer, and a forecast that needs no training: it is exact but for the unpredicted rises.</summary>
 /// <param name="usual">The leaders' CPU without a rise, in millicores for the whole cluster.</param>
 internal sealed class WeekLoad(double usual)
 {

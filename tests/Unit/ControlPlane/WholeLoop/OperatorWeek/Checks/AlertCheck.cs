@@ -26,7 +26,8 @@ internal sealed class AlertCheck(Week week)
         week.Story.Reach(Situation.LatePlan);
         if (cpu.PeakAfterPlan <= cpu.ComfortZone)
         {
-            week.Story.Fail("a late plan is credited", FormattableString.Invariant($"{text}, but shows {cpu.PeakAfterPlan:P0} after the plan"));
+            var shown = FormattableString.Invariant($"{text}, but shows {cpu.PeakAfterPlan:P0} after the plan");
+            week.Story.Fail("a late plan is credited", shown);
         }
 
         bool IsAboutIt(NeedsYou need) => need.Kind is "threshold" or "comfort" or "plan" || need.Server == name || Mentions(need, name);
@@ -47,13 +48,13 @@ internal sealed class AlertCheck(Week week)
 
     private static bool Mentions(NeedsYou need, string text) => $"{need.Title} {need.Detail}".Contains(text, StringComparison.Ordinal);
 
-    private DimensionUse? CpuOf(int server) =>
-        week.Plane.Queries.Nodes().FirstOrDefault(node => node.Id == week.Cluster.IdOf(server))?.Dimensions.Single(use => use.Name == "cpu");
+    private DimensionUse? CpuOf(int server) => week.Plane.Queries.Nodes()
+        .FirstOrDefault(node => node.Id == week.Cluster.IdOf(server))?.Dimensions.Single(use => use.Name == "cpu");
 
     private bool AreAllLate(Rise overload)
     {
         var open = week.Book.All.Where(plan => plan.IsOpen).ToList();
-        return open.Count > 0 && week.Now + Margin < overload.From && week.Cluster.Down.Count == 0 && week.Cluster.InFlight.Count == 0
+        return open.Count > 0 && week.Now + Margin < overload.From && week.Cluster.Down.Count == 0 && week.Cluster.InFlight == 0
             && open.TrueForAll(plan => week.Rules.EarliestStart(week.Book.ApprovalOf(plan), week.Now) > overload.From + Margin);
     }
 

@@ -12,6 +12,8 @@ internal sealed class KnownPlan(PlanSummary summary)
 
     public string Name => $"plan {Id[..4]} ({Summary.Purpose})";
 
+    public string Status => $"{Name} is {Summary.State}, and its wait is {(Summary.Wait is { } w ? $"{w.Kind}: {w.Detail}" : "null")}";
+
     public bool IsOpen => Summary.State is PlanState.Proposed || IsGoing;
 
     public bool IsGoing => Summary.State is PlanState.Approved or PlanState.Scheduled or PlanState.Running;

@@ -39,15 +39,19 @@ internal sealed class PlanBook(Week week)
             HasNews |= (before?.State, before?.MovesDone) != (summary.State, summary.MovesDone);
             if (before?.State != summary.State)
             {
-                var size = before is null ? $": {summary.Moves} moves, {summary.Transfers} transfers, {summary.Replacements} replicas" : "";
-                var by = plan.IsGoing ? $", decided by {summary.DecidedBy}" : "";
-                week.Story.Tell($"  {plan.Name} is {summary.State}{by}{size}{(summary.Drift is null ? "" : $": {summary.Drift}")}");
+                Tell(plan, isNew: before is null);
             }
 
             if (plan.IsGoing && summary.DecidedBy?.StartsWith(PolicyPrefix, StringComparison.Ordinal) == true)
             {
-                NotePolicy(plan, summary.DecidedBy[PolicyPrefix.Length..]);
+                await NotePolicyAsync(plan, summary.DecidedBy[PolicyPrefix.Length..]);
             }
+        }
+
+        // Plans that go on together may take each other's segments.
+        if (Going.Count() > 1)
+        {
+            Disturb();
         }
     }
 
@@ -70,9 +74,20 @@ internal sealed class PlanBook(Week week)
         }
     }
 
-    private void NotePolicy(KnownPlan plan, string policy)
+    private void Tell(KnownPlan plan, bool isNew)
     {
-        if (plan.Approval?.Policy != policy)
+        var summary = plan.Summary;
+        var size = isNew ? $": {summary.Moves} moves, {summary.Transfers} transfers, {summary.Replacements} replicas" : "";
+        var by = plan.IsGoing ? $", decided by {summary.DecidedBy}" : "";
+        week.Story.Tell($"  {plan.Name} is {summary.State}{by}{size}{(summary.Drift is null ? "" : $": {summary.Drift}")}");
+    }
+
+    private async Task NotePolicyAsync(KnownPlan plan, string policy)
+    {
+        // A policy may approve advice again before the list has shown the lapse.
+        var isRenewed = plan.Approval is { IsAdvice: true } advice && (await week.Plane.Plans.FindAsync(plan.Id, default))!.Log
+            .Any(entry => entry.By == PolicyPrefix + policy && entry.At > advice.At);
+        if (plan.Approval?.Policy != policy || isRenewed)
         {
             plan.Approval = NewApproval(plan.Summary) with { Policy = policy, Binding = WindowBinding.Unknown };
             plan.ApprovedUnder = null;

@@ -43,15 +43,16 @@ internal sealed class StartCheck(Week week)
     {
         StartKind.Rollback => plan.Moves.Any(move => move.Move.Segment.Value == start.Segments[0]),
         StartKind.LeaderTransfer => plan.Transfers.Any(one => one.Transfer.Shard.Value == start.Shard),
-        _ => plan.Replacements.Any(one => one.Replacement.Shard.Value == start.Shard),
+        StartKind.ReplicaChange => plan.Replacements.Any(one => one.Replacement.Shard.Value == start.Shard),
+        _ => false,
     };
 
     // Where the cluster is not told the plan, any plan that contains the action may be its owner.
     private async Task<List<KnownPlan>> OwnersAsync(Start start)
     {
-        if (start.Plan is not null)
+        if (week.Book.Find(start.Plan) is { } named)
         {
-            return week.Book.Find(start.Plan) is { } named ? [named] : [];
+            return [named];
         }
 
         var owners = new List<KnownPlan>();

@@ -36,7 +36,7 @@ internal sealed class WaitCheck(Week week)
             plan.SilentPolls = isIdle && !ExplainsIdleness(plan) ? plan.SilentPolls + 1 : 0;
             if (plan.SilentPolls > Patience)
             {
-                week.Story.Fail($"an idle plan gives the reason {plan.Summary.Wait?.Kind.ToString() ?? "none"}", Describe(plan));
+                week.Story.Fail($"an idle plan gives the reason {plan.Summary.Wait?.Kind.ToString() ?? "none"}", plan.Status);
             }
         }
     }
@@ -44,19 +44,20 @@ internal sealed class WaitCheck(Week week)
     private static bool IsHeld(PlanWait? wait) => wait?.Kind is PlanWaitKind.StartTime or PlanWaitKind.AdviceOnly
         or PlanWaitKind.RebalancingPaused or PlanWaitKind.FreezeWindow or PlanWaitKind.MaintenanceWindow or PlanWaitKind.NodeDown;
 
-    private static bool IsLapse(Obstacle obstacle) => obstacle is Obstacle.ApprovedAsAdvice or Obstacle.PolicyWithdrawn or Obstacle.OnePerson;
+    private static bool IsLapse(Obstacle obstacle) =>
+        obstacle is Obstacle.ApprovedAsAdvice or Obstacle.PolicyWithdrawn or Obstacle.OnePerson;
 
-    private static string Describe(KnownPlan plan) =>
-        $"{plan.Name} is {plan.Summary.State}, and its wait is {(plan.Summary.Wait is { } wait ? $"{wait.Kind}: {wait.Detail}" : "null")}";
+    private static bool IsOfResize(KnownPlan plan) => plan.Summary.Resize is not null || plan.Summary.PartOf is not null;
 
     private async Task CheckAsync(KnownPlan plan, string when)
     {
         var (wait, obstacles) = (plan.Summary.Wait, week.Rules.Obstacles(week.Book.ApprovalOf(plan), week.Now));
         if (wait is not null && !IsTrue(wait, plan, obstacles))
         {
-            week.Story.Fail($"the reason {wait.Kind} is false{when}", Describe(plan));
+            week.Story.Fail($"the reason {wait.Kind} is false{when}", plan.Status);
         }
 
+        week.Story.Reach(Situation.ResizeHeld, IsOfResize(plan) && plan.Summary.State == PlanState.Running && obstacles.Count > 0);
         if (!plan.IsGoing || obstacles.Count == 0 || !await HasUnstartedWorkAsync(plan))
         {
             return;
@@ -69,9 +70,9 @@ internal sealed class WaitCheck(Week week)
             return;
         }
 
-        if (!IsHeld(wait) && wait?.Kind != PlanWaitKind.NotMeasured && week.Cluster.InFlight.Count == 0)
+        if (!IsHeld(wait) && wait?.Kind != PlanWaitKind.NotMeasured && week.Cluster.InFlight == 0)
         {
-            week.Story.Fail($"a plan conceals the obstacle {obstacles[0]}{when}", Describe(plan));
+            week.Story.Fail($"a plan conceals the obstacle {obstacles[0]}{when}", plan.Status);
         }
     }
 
@@ -104,9 +105,7 @@ internal sealed class WaitCheck(Week week)
         _ => true,
     };
 
-    private static bool IsOfResize(KnownPlan plan) => plan.Summary.Resize is not null || plan.Summary.PartOf is not null;
-
-    // A running resize may be finishing a step that has begun.
+    // False while a move of the plan is in flight, and for a running resize, which may be finishing a step.
     private async Task<bool> HasUnstartedWorkAsync(KnownPlan plan)
     {
         if (plan.Summary.State != PlanState.Running)
@@ -114,7 +113,6 @@ internal sealed class WaitCheck(Week week)
             return true;
         }
 
-        week.Story.Reach(Situation.ResizeHeld, IsOfResize(plan));
         var detail = (await week.Plane.Plans.FindAsync(plan.Id, default))!;
         return detail.Moves.Any(move => move is { Outcome: null, Phase: null or MigrationPhase.Preparing })
             && !detail.Moves.Any(move => move is { Outcome: null, Phase: not (null or MigrationPhase.Preparing) });
@@ -123,6 +121,9 @@ internal sealed class WaitCheck(Week week)
     private void Count(KnownPlan plan, List<Obstacle> obstacles)
     {
         var isBetweenMoves = plan.Summary is { State: PlanState.Running, MovesDone: > 0 };
+        var start = week.Rules.EarliestStart(week.Book.ApprovalOf(plan), week.Now) ?? week.Now;
+        var isAcross = week.Rules.Windows.Any(window => window.Zone.GetUtcOffset(week.Now) != window.Zone.GetUtcOffset(start));
+        week.Story.Reach(Situation.HeldAcrossClockChange, isAcross);
         week.Story.Reach(Situation.HeldByPolicyWindow, obstacles.Contains(Obstacle.PolicyWindow));
         week.Story.Reach(Situation.HeldBetweenMovesByFreeze, isBetweenMoves && obstacles.Contains(Obstacle.Freeze));
         week.Story.Reach(Situation.HeldBetweenMovesByWindow, isBetweenMoves && obstacles.Contains(Obstacle.MaintenanceWindow));

@@ -26,8 +26,8 @@ internal abstract class ModelCluster
     /// <summary>The members of the cluster.</summary>
     public abstract IReadOnlyList<int> Servers { get; }
 
-    /// <summary>The plan of each move that has begun and not ended; empty text for a move without a plan.</summary>
-    public abstract IReadOnlyList<string> InFlight { get; }
+    /// <summary>The jobs, migrations and replica changes that have begun and not ended.</summary>
+    public abstract int InFlight { get; }
 
     /// <summary>The segments that are in their rollback window.</summary>
     public virtual IReadOnlyList<int> Retained => [];

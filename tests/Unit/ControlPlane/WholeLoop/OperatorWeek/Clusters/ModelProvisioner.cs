@@ -58,7 +58,8 @@ internal sealed class ModelProvisioner(ModelCluster cluster, TimeProvider time) 
     public Task<Progress> RemoveAsync(
         IReadOnlyList<Newcomer> servers, IReadOnlyDictionary<ShardId, int> copies, CancellationToken cancellation)
     {
-        Observe(StartKind.Removal, servers);
+        // Releasing a server that never joined changes nothing in the cluster.
+        Observe(StartKind.Removal, servers.IntersectBy(cluster.Servers.Select(cluster.IdOf), server => server.Node));
         return cluster.RemoveAsync(servers, copies);
     }
 
@@ -66,7 +67,7 @@ internal sealed class ModelProvisioner(ModelCluster cluster, TimeProvider time) 
     {
         foreach (var server in servers.Where(server => begun.Add((kind, server.Node))))
         {
-            cluster.Starts.Add(new Start(kind, $"the {(kind == StartKind.Join ? "join" : "removal")} of {server.Address}") { Plan = Resize });
+            cluster.Starts.Add(new Start(kind, $"the step {kind} for {server.Address}") { Plan = Resize });
         }
     }
 }

@@ -36,19 +36,16 @@ internal sealed class NodeCluster : ModelCluster
         }
 
         var shards = Fleet.Genesis.Map.Shards;
-        Fleet.Begin(Fleet.Keep() with { Owners = [.. Enumerable.Range(0, WeekShape.Segments).Select(s => shards[s % shards.Length].Id.Value)] });
+        var owners = Enumerable.Range(0, WeekShape.Segments).Select(segment => shards[segment % shards.Length].Id.Value);
+        Fleet.Begin(Fleet.Keep() with { Owners = [.. owners] });
     }
 
     public SimulatedFleet Fleet { get; }
 
     public override IReadOnlyList<int> Servers => [.. Fleet.Members.Select(member => (int)member.Id.Value)];
 
-    public override IReadOnlyList<string> InFlight =>
-    [
-        .. Fleet.State.Migrations.Where(move => move.Phase is MigrationPhase.Shadowing or MigrationPhase.Verifying
-            or MigrationPhase.CuttingOver or MigrationPhase.Aborting || (move.Base != 0 && !move.Phase.IsEnded())).Select(move => move.PlanHash),
-        .. Fleet.State.ReplicaChanges.Where(change => change.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled)).Select(_ => ""),
-    ];
+    public override int InFlight => Fleet.State.Migrations.Count(move => begun.Contains(move.Id) && move.Phase.TakesPlace())
+        + Fleet.State.ReplicaChanges.Count(change => change.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled));
 
     public override IReadOnlyList<int> Retained =>
         [.. Fleet.State.Migrations.Where(move => move.Phase == MigrationPhase.Retaining).Select(move => (int)move.Segment.Value)];
@@ -59,7 +56,7 @@ internal sealed class NodeCluster : ModelCluster
 
     public override int LeaderOf(int segment) => (int)Fleet.State.Map.Find(Fleet.State.Map.Owners[segment])!.PreferredLeader.Value;
 
-    public IReadOnlyList<int> ReplicasOf(ShardId shard) => [.. Fleet.State.Map.Find(shard)!.Replicas.Select(node => (int)node.Value)];
+    public bool IsUp(NodeId node) => !Down.Contains((int)node.Value);
 
     public override Dictionary<string, string?> Flags(Mode mode) => new() { ["Fleet:Kind"] = "simulated" };
 
@@ -73,32 +70,39 @@ internal sealed class NodeCluster : ModelCluster
         port.Publish();
         var map = Fleet.State.Map with { Shards = [.. Fleet.State.Map.Shards.Select(Elected)] };
         (await ReportAsync(plane, map, rates)).ForEach(Fleet.Reported);
+
+        // Shows the reports in the fleet's state, and moves nothing on.
         Fleet.Begin(null);
         port.Publish();
     }
 
     public override Task WorkAsync(WeekPlane plane)
     {
-        var isBusy = InFlight.Count > 0 || Fleet.State.Migrations.Any(move => move.Phase == MigrationPhase.Preparing);
+        var isBusy = InFlight > 0 || Fleet.State.Migrations.Any(move => move.Phase == MigrationPhase.Preparing);
         foreach (var seconds in isBusy ? PhaseSeconds : [WeekShape.Step.TotalSeconds])
         {
             Fleet.Advance(seconds);
         }
 
-        // A rollback needs no concurrency slot, so it starts with its request.
+        // The control plane sees the result with its next poll.
+        ObserveMigrations();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A migration starts with its copy. A rollback needs no concurrency slot, so it starts with its request.</summary>
+    public void ObserveMigrations()
+    {
         foreach (var move in Fleet.State.Migrations.Where(move =>
-            move.Base == 0 && move.Log.Any(entry => entry.Phase == MigrationPhase.Shadowing) && begun.Add(move.Id)))
+            (move.Base != 0 || move.Log.Any(entry => entry.Phase == MigrationPhase.Shadowing)) && begun.Add(move.Id)))
         {
-            Starts.Add(new Start(StartKind.Migration, $"migration {move.Id} of segment {move.Segment} from {move.From} to {move.To}")
+            var (kind, noun) = move.Base == 0 ? (StartKind.Migration, "migration") : (StartKind.Rollback, "rollback");
+            Starts.Add(new Start(kind, $"{noun} {move.Id} of segment {move.Segment} from {move.From} to {move.To}")
             {
                 Plan = move.PlanHash,
                 Segments = [move.Segment.Value],
-                Receivers = ReplicasOf(move.To),
+                Receivers = [.. Fleet.State.Map.Find(move.To)!.Replicas.Select(node => (int)node.Value)],
             });
         }
-
-        // The control plane sees the result with its next poll.
-        return Task.CompletedTask;
     }
 
     public override void Idle(TimeSpan time)
@@ -119,8 +123,6 @@ internal sealed class NodeCluster : ModelCluster
 
     public override Task<Progress> RemoveAsync(IReadOnlyList<Newcomer> servers, IReadOnlyDictionary<ShardId, int> copies) =>
         new NodeMembership(port, Time).RemoveAsync(servers, copies, default);
-
-    private bool IsUp(NodeId node) => !Down.Contains((int)node.Value);
 
     private ShardInfo Elected(ShardInfo shard) =>
         IsUp(shard.PreferredLeader) ? shard : shard with { PreferredLeader = shard.Replicas.FirstOrDefault(IsUp, shard.PreferredLeader) };

@@ -8,7 +8,7 @@ using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
 
-/// <summary>The simulated fleet as one control plane sees it. It shows nodes as down, and records the work that starts on request.</summary>
+/// <summary>The simulated fleet as one control plane sees it. It shows failures, and records what starts on request.</summary>
 internal sealed class ObservedFleet(NodeCluster cluster) : IFleet, IReplicaControl, IMemberControl
 {
     public event Action? Changed;
@@ -22,12 +22,12 @@ internal sealed class ObservedFleet(NodeCluster cluster) : IFleet, IReplicaContr
     public void Publish()
     {
         FleetNode Seen(FleetNode node) =>
-            cluster.Down.Contains((int)node.Id.Value) ? node with { Health = NodeHealth.Dead, HeardAt = State.Find(node.Id)?.HeardAt } : node;
+            cluster.IsUp(node.Id) ? node : node with { Health = NodeHealth.Dead, HeardAt = State.Find(node.Id)?.HeardAt };
 
         State = Fleet.State with
         {
             Nodes = [.. Fleet.State.Nodes.Select(Seen)],
-            MetaLeader = Fleet.State.MetaReplicas.FirstOrDefault(node => !cluster.Down.Contains((int)node.Value)),
+            MetaLeader = Fleet.State.MetaReplicas.FirstOrDefault(cluster.IsUp),
         };
         Changed?.Invoke();
     }
@@ -35,22 +35,9 @@ internal sealed class ObservedFleet(NodeCluster cluster) : IFleet, IReplicaContr
     public Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation) =>
         PublishedAsync(Fleet.StartMovesAsync(moves, cancellation));
 
-    public async Task<FleetAnswer> ChangeMoveAsync(
-        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation)
-    {
-        var answer = await PublishedAsync(Fleet.ChangeMoveAsync(migration, change, by, reason, cancellation));
-        if (answer.Accepted && change == MoveChange.Rollback)
-        {
-            var move = State.Migrations.Single(move => move.Id == migration);
-            cluster.Starts.Add(new Start(StartKind.Rollback, $"the rollback of segment {move.Segment} to {move.From}")
-            {
-                Segments = [move.Segment.Value],
-                Receivers = cluster.ReplicasOf(move.From),
-            });
-        }
-
-        return answer;
-    }
+    public Task<FleetAnswer> ChangeMoveAsync(
+        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+        PublishedAsync(Fleet.ChangeMoveAsync(migration, change, by, reason, cancellation));
 
     public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) =>
         PublishedAsync(Fleet.SetHaltAsync(request, cancellation));
@@ -101,6 +88,7 @@ internal sealed class ObservedFleet(NodeCluster cluster) : IFleet, IReplicaContr
     private async Task<T> PublishedAsync<T>(Task<T> request)
     {
         var answer = await request;
+        cluster.ObserveMigrations();
         Publish();
         return answer;
     }

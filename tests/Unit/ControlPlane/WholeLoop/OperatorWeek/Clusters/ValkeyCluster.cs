@@ -31,7 +31,7 @@ internal sealed class ValkeyCluster : ModelCluster
 
     public override IReadOnlyList<int> Servers => [.. Members.Select(server => server.Number)];
 
-    public override IReadOnlyList<string> InFlight => [.. copies.Select(copy => copy.Plan)];
+    public override int InFlight => copies.Count;
 
     public IEnumerable<int> Replicas => Members.Where(server => server.Primary is not null).Select(server => server.Number);
 
@@ -158,7 +158,7 @@ internal sealed class ValkeyCluster : ModelCluster
         source.Job = new EngineJob($"{++jobs}", job.Slots, IsImport: false, "snapshotting", "", 0, jobs) { IsLive = true };
 
         // Some jobs are still running at the next poll.
-        copies.Add(new Copy(source, target, job.Slots, plan, Time.GetUtcNow() + (WeekShape.Step * (jobs % 3 == 0 ? 2 : 1))));
+        copies.Add(new Copy(source, target, job.Slots, Time.GetUtcNow() + (WeekShape.Step * (jobs % 3 == 0 ? 2 : 1))));
         Starts.Add(new Start(StartKind.Job, $"a job for segments {string.Join(' ', segments)} from {source.Address} to {target.Address}")
         {
             Plan = plan,
@@ -176,5 +176,5 @@ internal sealed class ValkeyCluster : ModelCluster
         copies.Remove(copy);
     }
 
-    private sealed record Copy(ValkeyServer Source, ValkeyServer Target, SlotSet Slots, string Plan, DateTimeOffset EndsAt);
+    private sealed record Copy(ValkeyServer Source, ValkeyServer Target, SlotSet Slots, DateTimeOffset EndsAt);
 }

@@ -1,11 +1,10 @@
 using ShardConsole.ControlPlane.Fleets.Redis;
-using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
 
-/// <summary>Runs the product's rules for jobs as <see cref="MoveDriver"/> does, and returns the commands instead of sending them.</summary>
+/// <summary>Runs the product's rules for jobs as <see cref="MoveDriver"/> does, but returns the commands.</summary>
 internal static class ValkeyJobs
 {
     public const int BytesPerKey = 4000;
@@ -13,9 +12,7 @@ internal static class ValkeyJobs
     public const int SlotsPerSegment = Slot.Count / WeekShape.Segments;
 
     public static List<int> SegmentsIn(SlotSet slots) =>
-    [
-        .. slots.Ranges.SelectMany(range => Enumerable.Range(range.First / SlotsPerSegment, (range.Last - range.First + 1) / SlotsPerSegment)),
-    ];
+        [.. slots.Ranges.SelectMany(r => Enumerable.Range(r.First / SlotsPerSegment, (r.Last - r.First + 1) / SlotsPerSegment))];
 
     /// <summary>Returns the jobs to cancel.</summary>
     public static Task<List<JobCancel>> FollowAsync(RedisFleet fleet) => fleet.UpdateAsync((ledger, view) =>

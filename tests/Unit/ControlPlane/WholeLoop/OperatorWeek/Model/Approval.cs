@@ -6,7 +6,7 @@ internal enum WindowBinding
 
     Bound,
 
-    /// <summary>The product chose the time, and the manual does not say whether a window that opens then binds the plan.</summary>
+    /// <summary>The manual does not say, as for a time that the product chose and at which a window happens to open.</summary>
     Unknown,
 }
 

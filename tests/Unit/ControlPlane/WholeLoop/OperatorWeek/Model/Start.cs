@@ -15,7 +15,7 @@ internal enum StartKind
 /// <summary>Work that has really begun in the cluster.</summary>
 internal sealed record Start(StartKind Kind, string Text)
 {
-    /// <summary>The plan's id or a prefix of it; null if the cluster is not told.</summary>
+    /// <summary>The plan's id or a prefix of it. If it names no plan, the cluster was not told.</summary>
     public string? Plan { get; init; }
 
     public IReadOnlyList<int> Segments { get; init; } = [];

@@ -32,6 +32,8 @@ internal sealed class ClusterActions(Week week, ConstraintActions constraints)
     public Task RestartAsync() => RestartAsync(week.Shape.Engine == Engine.Valkey
         ? week.Random.Pick(Mode.Watching, Mode.Moves, Mode.Scaling) : week.Random.Pick(Mode.Moves, Mode.Scaling));
 
+    public Task EnterAsync(Mode mode) => week.Rules.Mode == mode ? Task.CompletedTask : RestartAsync(mode);
+
     public Task RestartAsync(Mode mode)
     {
         week.Story.Reach(Situation.RestartWhileRunning, IsPlanRunning);
@@ -65,7 +67,7 @@ internal sealed class ClusterActions(Week week, ConstraintActions constraints)
         if (week.Shape.Engine == Engine.Nodes)
         {
             var shard = week.Random.Pick(week.Plane.Queries.Shards());
-            var to = week.Random.Pick([.. shard.Replicas.Where(node => node != shard.PreferredLeader).DefaultIfEmpty(shard.PreferredLeader)]);
+            var to = week.Random.Pick([.. shard.Replicas.Except([shard.PreferredLeader]).DefaultIfEmpty(shard.PreferredLeader)]);
             var outcome = await Desk.LeadAsync(shard.Id, shard.PreferredLeader, to, "ann", "", default);
             await RecordDirectAsync($"transfer {shard.Id} to {week.Cluster.NameOf((int)to.Value)}", outcome);
         }

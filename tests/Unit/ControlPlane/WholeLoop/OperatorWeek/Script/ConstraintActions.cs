@@ -22,7 +22,8 @@ internal sealed class ConstraintActions(Week week)
         var plan = week.Book.All.LastOrDefault(plan => plan.IsOpen && plan.Summary.Moves > 0);
         var detail = plan is null ? null : await week.Plane.Plans.FindAsync(plan.Id, default);
         var move = detail?.Moves.LastOrDefault(move => move.Outcome is null);
-        var target = week.Cluster.Servers.FirstOrDefault(s => week.Cluster.IdOf(s) == move?.ToNode, week.Random.Pick(week.Cluster.Servers));
+        var servers = week.ListedServers;
+        var target = servers.FirstOrDefault(server => week.Cluster.IdOf(server) == move?.ToNode, week.Random.Pick(servers));
         week.Story.Reach(Situation.ConstraintAgainstOpenPlan, move is not null);
         await (week.Random.Chance(0.5)
             ? AddAsync([move?.Move.Segment.Value ?? week.Random.Next(WeekShape.Segments)], [])
@@ -49,7 +50,7 @@ internal sealed class ConstraintActions(Week week)
     public async Task ExcludeUnknownAsync()
     {
         var name = $"keep-{++constraints}";
-        var known = week.Cluster.NameOf(week.Random.Pick(week.Cluster.Servers));
+        var known = week.Cluster.NameOf(week.Random.Pick(week.ListedServers));
         var unknown = week.Random.Pick([known + "0", "localhost:6379", $"{week.Plane.Queries.Shards()[0].Id}", .. OutdatedNames]);
         var (action, refusal) = await SubmitAsync(name, [], week.Random.Chance(0.3) ? [known, unknown] : [unknown]);
         week.Story.Reach(Situation.UnknownName);
@@ -76,7 +77,8 @@ internal sealed class ConstraintActions(Week week)
     private async Task RemoveAsync(string name)
     {
         var values = Desk.Current().Values;
-        var outcome = await Desk.SaveAsync(values with { Constraints = [.. values.Constraints.Where(c => c.Name != name)] }, null, "root", "", default);
+        values = values with { Constraints = [.. values.Constraints.Where(rule => rule.Name != name)] };
+        var outcome = await Desk.SaveAsync(values, null, "root", "", default);
         Assert.True(outcome.Done, outcome.Detail);
         week.Rules = week.Rules with { Constraints = [.. week.Rules.Constraints.Where(constraint => constraint.Name != name)] };
         await week.RecordAsync($"remove the constraint {name}");

@@ -27,7 +27,8 @@ internal sealed class PlanActions(Week week)
         return await CreatedAsync($"move segments {string.Join(' ', request.Segments)} to {request.To}", result.Outcome);
     }
 
-    public async Task<KnownPlan?> CreateAsync() => await CreatedAsync("create a plan", await week.Plane.Plans.MakeAsync(Ann, null, default));
+    public async Task<KnownPlan?> CreateAsync() =>
+        await CreatedAsync("create a plan", await week.Plane.Plans.MakeAsync(Ann, null, default));
 
     /// <summary>Presses one of the buttons that the page shows in the plan's state.</summary>
     public Task PressAsync(KnownPlan plan) => plan.Summary switch
@@ -77,7 +78,7 @@ internal sealed class PlanActions(Week week)
             return;
         }
 
-        var isCalm = !week.Book.Going.Any() && week.SteadyPolls > 0 && week.Cluster.Down.Count + week.Cluster.InFlight.Count == 0;
+        var isCalm = !week.Book.Going.Any() && week.SteadyPolls > 0 && week.Cluster.Down.Count + week.Cluster.InFlight == 0;
         var outcome = await ApproveAsync(plan, PlanTiming.Now);
         if (plan.Summary.State == PlanState.Stale)
         {
@@ -124,7 +125,7 @@ internal sealed class PlanActions(Week week)
         var after = (await week.Plane.Plans.FindAsync(plan.Id, default))!.Summary;
 
         // Under two-person approval, the first person's decision may only be a request.
-        var isRequest = before.FourEyes is not null && before.RequestedBy is null && after.RequestedBy == by;
+        var isRequest = before.RequestedBy is null && after.RequestedBy == by && after.State == before.State;
         plan.People.UnionWith(outcome.Done ? [by] : []);
         if (outcome.Done && !isRequest)
         {
@@ -150,7 +151,11 @@ internal sealed class PlanActions(Week week)
     {
         PlanTiming.Window => WindowBinding.Bound,
         PlanTiming.Trough => WindowBinding.Unknown,
-        _ => at is { } typed && week.Rules.MaintenanceOpensAt(typed) ? WindowBinding.Bound : WindowBinding.None,
+        PlanTiming.At when week.Rules.MaintenanceOpensAt(at!.Value) => WindowBinding.Bound,
+
+        // The end of a freeze within a window may count as the window's opening.
+        PlanTiming.At when week.Rules.IsInMaintenance(at!.Value) && week.Rules.IsFrozen(at.Value.AddSeconds(-1)) => WindowBinding.Unknown,
+        _ => WindowBinding.None,
     };
 
     private async Task WithdrawnAsync(string verb, KnownPlan plan, Outcome outcome, PlanState expected)

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
 
@@ -9,7 +10,7 @@ internal sealed class SettingsActions(Week week)
     private const string PolicyName = "auto";
 
     private static readonly TimeZoneInfo[] Zones = Array.ConvertAll(
-        ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"], TimeZoneInfo.FindSystemTimeZoneById);
+        ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"], TestZone.Of);
 
     private int windows;
 
@@ -24,13 +25,23 @@ internal sealed class SettingsActions(Week week)
         return AddAsync(Draw(isFreeze, start, TimeSpan.FromMinutes(isFreeze ? Random.Pick(2, 30, 200) : Random.Pick(1, 1, 2, 60))));
     }
 
-    /// <summary>Adds a window at night, which spans the clock change if there is one.</summary>
-    public Task AddNightWindowAsync()
+    /// <summary>The first half hour of a period in which the clocks of a zone change; null if there is none.</summary>
+    public static (DateTimeOffset At, TimeZoneInfo Zone)? ClockChange(DateTimeOffset start, TimeSpan length) => (
+        from step in Enumerable.Range(0, (int)(2 * length.TotalHours))
+        let at = start.AddMinutes(30 * step)
+        from zone in Zones
+        where zone.GetUtcOffset(at) != zone.GetUtcOffset(at.AddMinutes(30))
+        select ((DateTimeOffset, TimeZoneInfo)?)(at, zone)).FirstOrDefault();
+
+    /// <summary>Adds a window that opens after the hours in which clocks change.</summary>
+    public Task AddMorningWindowAsync(TimeZoneInfo zone) =>
+        AddAsync(new Window($"w{++windows}", IsFreeze: false, [], new TimeOnly(4, 30), new TimeOnly(4, Random.Pick(31, 59)), zone));
+
+    /// <param name="zone">Null for any.</param>
+    public Task AddNightWindowAsync(bool isFreeze, TimeZoneInfo? zone = null)
     {
-        var (isFreeze, zone) = (Random.Chance(0.4), Random.Chance(0.7) ? Zones.FirstOrDefault(ChangesClock) : null);
         var days = isFreeze ? Random.Some(Enum.GetValues<DayOfWeek>(), 2).Union([DayOfWeek.Saturday]).ToList() : [];
         var (from, to) = (new TimeOnly(Random.Next(21, 24), Random.Pick(0, 30)), new TimeOnly(Random.Next(4, 7), 0));
-        week.Story.Reach(Situation.ClockChangeInWindow, zone is not null);
         return AddAsync(new Window($"w{++windows}", isFreeze, days, from, to, zone ?? Random.Pick(Zones)));
     }
 
@@ -115,6 +126,17 @@ internal sealed class SettingsActions(Week week)
             $"turn two-person approval {(Rules.NeedsTwoPeople ? "off" : "on")}", Rules with { NeedsTwoPeople = !Rules.NeedsTwoPeople });
     }
 
+    public async Task SetPlanningAsync(bool isOn)
+    {
+        var desk = week.Plane.Get<ISettingsDesk>();
+        if (desk.Current().Values is var values && values.PlanAfterForecast != isOn)
+        {
+            var outcome = await desk.SaveAsync(values with { PlanAfterForecast = isOn }, null, "root", "", default);
+            Assert.True(outcome.Done, outcome.Detail);
+            await week.RecordAsync($"turn automatic planning {(isOn ? "on" : "off")}");
+        }
+    }
+
     public async Task SaveAsync(string action, Rules next)
     {
         var desk = week.Plane.Get<ISettingsDesk>();
@@ -124,7 +146,7 @@ internal sealed class SettingsActions(Week week)
             Steering = next.BalancesLeaders,
             FourEyes = next.NeedsTwoPeople ? FourEyes.Always : FourEyes.Off,
             Windows = [.. next.Windows.Select(RuleOf)],
-            Policies = [.. next.Policies.Select(p => new AutoApplyPolicy(p.Name, p.IsEnabled, p.MaxMoves, 1L << 40, 0, 0, p.Kinds, p.Window))],
+            Policies = [.. next.Policies.Select(RuleOf)],
         };
         var outcome = await desk.SaveAsync(values, null, "root", "", default);
         if (outcome.Done)
@@ -138,6 +160,10 @@ internal sealed class SettingsActions(Week week)
 
         await week.RecordAsync(action);
     }
+
+    private static AutoApplyPolicy RuleOf(Policy policy) => new(
+        policy.Name, policy.IsEnabled, policy.MaxMoves, MaxBytes: 1L << 40, MinConfidence: 0, MinGainMinutes: 0,
+        policy.Kinds, policy.Window);
 
     private static WindowRule RuleOf(Window window) => new(
         window.Name, window.IsFreeze ? WindowKind.Freeze : WindowKind.Maintenance, window.IsEnabled, window.Days, window.From, window.To,
