@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
@@ -22,13 +23,14 @@ internal static class ValkeyJobs
         return (ledger.With(steps.SelectMany(step => step.Moves)), steps.Select(step => step.Cancel).OfType<JobCancel>().ToList());
     });
 
-    public static Task<Schedule> ScheduleAsync(WeekPlane plane, WeekShape shape)
+    public static async Task<Schedule> ScheduleAsync(WeekPlane plane, WeekShape shape)
     {
         var fleet = plane.Get<RedisFleet>();
-        return fleet.UpdateAsync((ledger, view) =>
+        var gate = await MoveDriver.GateAsync(plane.Get<PlanGates>(), fleet.Ledger!, default);
+        return await fleet.UpdateAsync((ledger, view) =>
         {
             var sizes = ledger.Open.ToDictionary(move => move.Id, move => SizeOf(shape.BytesOf(move.Segment.Value)));
-            var next = new JobScheduler(ledger, view, fleet.Policy, sizes, segment => shape.BytesOf(segment.Value)).Run();
+            var next = new JobScheduler(ledger, view, fleet.Policy, sizes, segment => shape.BytesOf(segment.Value)) { WhyHeld = gate }.Run();
             return (next.Ledger, next);
         });
     }
