@@ -30,7 +30,7 @@ internal static class ValkeyJobs
         return await fleet.UpdateAsync((ledger, view) =>
         {
             var sizes = ledger.Open.ToDictionary(move => move.Id, move => SizeOf(shape.BytesOf(move.Segment.Value)));
-            var next = new JobScheduler(ledger, view, fleet.Policy, sizes, segment => shape.BytesOf(segment.Value)) { WhyHeld = gate }.Run();
+            var next = new JobScheduler(ledger, view, fleet.Policy, sizes, id => shape.BytesOf(id.Value)) { WhyHeld = gate }.Run();
             return (next.Ledger, next);
         });
     }

@@ -98,7 +98,8 @@ internal sealed class SettingsActions(Week week)
 
         async Task BindAsync()
         {
-            await AddNearWindowAsync(isFreeze: false);
+            var later = Draw(isFreeze: false, week.Now.AddMinutes(30), TimeSpan.FromHours(1));
+            await (Random.Chance(0.7) ? AddAsync(later) : AddNearWindowAsync(isFreeze: false));
             await ChangeAsync($"give the policy the window {Rules.Windows[^1].Name}", policy with { Window = Rules.Windows[^1].Name });
         }
 
@@ -108,7 +109,7 @@ internal sealed class SettingsActions(Week week)
             (1, () => ChangeAsync("narrow the policy to low-priority plans", policy with { Kinds = ["rebalance"] })),
             (1, () => SaveAsync("delete the policy", Rules with { Policies = [] })),
             (1, () => SaveAsync("turn automatic approval off", Rules with { AllowsPolicies = false })),
-            (3, BindAsync));
+            (5, BindAsync));
     }
 
     public Task ToggleLeaderBalancingAsync() => week.Shape.Engine != Engine.Nodes ? Task.CompletedTask : SaveAsync(
