@@ -59,4 +59,8 @@ internal sealed record SettingsStart(ScoringOptions Scoring, PlanningOptions Pla
 /// <summary>The settings at one moment. Immutable; take it once per piece of work.</summary>
 /// <param name="Version">0 until something was changed.</param>
 internal sealed record SettingsSnapshot(
-    long Version, DateTimeOffset? At, string By, string Reason, SettingsValues Values, ScoringOptions Scoring, PlanningOptions Planning);
+    long Version, DateTimeOffset? At, string By, string Reason, SettingsValues Values, ScoringOptions Scoring, PlanningOptions Planning)
+{
+    /// <summary>The control plane was started without --allow-scaling.</summary>
+    public bool ForbidsScaling { get; init; }
+}

@@ -216,6 +216,9 @@ internal sealed class SettingsStore : IDisposable
     private SettingsSnapshot Snapshot(SettingsRow? row)
     {
         var values = row is null ? Start.Values : SettingsJson.Merge(Start.Values, row.Differences);
-        return new SettingsSnapshot(row?.Version ?? 0, row?.At, row?.By ?? "", row?.Reason ?? "", values, Start.ScoringWith(values), Start.PlanningWith(values));
+        return new SettingsSnapshot(row?.Version ?? 0, row?.At, row?.By ?? "", row?.Reason ?? "", values, Start.ScoringWith(values), Start.PlanningWith(values))
+        {
+            ForbidsScaling = Start.Scaling is { Allow: false },
+        };
     }
 }

@@ -34,8 +34,12 @@ internal static class PlanPhrases
     /// <summary>Why a plan would not run when chosen, or not in time; null if it would.</summary>
     public static string? Timing(PlanEta? eta, DisplayZone zone, DateTimeOffset now)
     {
-        var sentences = eta is null ? [] : new[] { PlanEtaText.Late(eta, now, at => zone.When(at, now)), PlanEtaText.Delay(eta) };
-        return sentences.Any(sentence => sentence is not null) ? zone.InText(string.Join(' ', sentences.OfType<string>()), now) : null;
+        if (eta is null or { LateFor: null, Obstacle: null })
+        {
+            return null;
+        }
+
+        return $"{PlanEtaText.Late(eta, now, at => zone.When(at, now))} {zone.InText(PlanEtaText.Delay(eta) ?? "", now)}".Trim();
     }
 
     /// <summary>Null unless an overload comes before the plan will have run.</summary>

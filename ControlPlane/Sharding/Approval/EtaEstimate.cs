@@ -22,7 +22,7 @@ internal sealed class EtaEstimate(
     /// <summary>No plan can be in time for an overload that has begun. One that starts now and ends this soon is its remedy.</summary>
     private static readonly TimeSpan GraceInOverload = TimeSpan.FromHours(1);
 
-    private readonly StartGate gate = new(cluster, settings.Values, now, plan.State == PlanState.Proposed ? Mandate.Direct() : plan.Mandate);
+    private readonly StartGate gate = new(cluster, settings, now, plan.State == PlanState.Proposed ? Mandate.Direct() : plan.Mandate);
     private readonly Dictionary<int, MigrationStatus> migrations = plan.MigrationsIn(cluster);
     private readonly List<PlanStage> stages = [];
 
@@ -70,7 +70,8 @@ internal sealed class EtaEstimate(
             return $"rebalancing is paused by {cluster.HaltedBy}";
         }
 
-        if (gate.ForPlan is GateVerdict.Lapsed or GateVerdict.Expired || gate.Calendar.Opens(Due) > gate.ExpiresAt)
+        if (gate.ForPlan is GateVerdict.Lapsed or GateVerdict.Expired or GateVerdict.Hold { Wait.Kind: PlanWaitKind.AdviceOnly }
+            || gate.Calendar.Opens(Due) > gate.ExpiresAt)
         {
             return PlanWaits.Of(gate.ForPlan)!.Detail;
         }

@@ -12,7 +12,7 @@ internal sealed class PlanGates(IFleet fleet, SettingsStore settings, PlanStore 
 {
     private static readonly GateVerdict JustQueued = new GateVerdict.Hold(new(PlanWaitKind.MigrationQueued, "the move was just queued"));
 
-    public StartGate Of(Mandate mandate) => new(fleet.State, settings.Now.Values, clock.GetUtcNow(), mandate);
+    public StartGate Of(Mandate mandate) => new(fleet.State, settings.Now, clock.GetUtcNow(), mandate);
 
     public async Task<StartGate> OfAsync(StoredPlan plan, CancellationToken cancellation) => Of(await MandateAsync(plan, cancellation));
 

@@ -18,7 +18,7 @@ internal static class PlanViews
         var comfortZone = settings.Scoring.ComfortZone;
         var hotNodes = Nodes(f.Nodes.Where(n => n.Before > comfortZone || n.After > comfortZone), fleet);
         var hotSpots = PlanHotSpots.Of(plan, hotNodes, comfortZone, fleet);
-        var wait = PlanWaits.Of(plan, fleet, settings.Values, now);
+        var wait = PlanWaits.Of(plan, fleet, settings, now);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanStalls.Seconds(plan.Plan, fleet, settings.Planning),

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -10,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 internal static class PlanWaits
 {
     /// <summary>Null if the plan is making progress or has ended. The gate is asked now, so the answer never lags a decision.</summary>
-    public static PlanWait? Of(StoredPlan plan, FleetState fleet, SettingsValues settings, DateTimeOffset now)
+    public static PlanWait? Of(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
     {
         if (plan.State.IsEnded())
         {

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -12,7 +13,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// <summary>The steps of a resize that fill or drain. The moves are a plan of their own, which the rollout runs like any other.</summary>
 internal sealed class MoveSteps(
     IFleet fleet, PlanStore plans, ResizePlanner planner, ScalingJournal journal, IMemberDesk members, IMembership membership,
-    ScalingOptions options, ModelClock clock, TimeProvider realTime)
+    PlanGates gates, ScalingOptions options, ModelClock clock, TimeProvider realTime)
 {
     /// <summary>A failover, or another plan's move, can end a plan early. The rest is then planned again.</summary>
     private const int MaxPlans = 3;
@@ -124,13 +125,21 @@ internal sealed class MoveSteps(
             }
 
             // A new node of ours leads its own shards, and relieves the others' memory only as a follower of theirs.
-            if (resize.Step == ResizeStep.Filling && fleet is IReplicaControl)
+            if (resize.Step == ResizeStep.Filling && fleet is IReplicaControl && await MayFillAsync(resize, node, cancellation))
             {
                 await members.FillAsync(node, ResizeDriver.By, $"resize {resize.Plan[..4]}", cancellation);
             }
         }
 
         return empty.Count == 0 ? new(resize) { IsLast = true } : new(resize.Enter(ResizeStep.Removing, Now) with { Servers = empty });
+    }
+
+    private async Task<bool> MayFillAsync(Resize resize, NodeId node, CancellationToken cancellation)
+    {
+        var replica = new ReplicaReplacement(1, default, default, node, TakesLead: false, 0, ReplacementCause.Fill, "");
+        var plan = (await plans.FindAsync(resize.Plan, cancellation))!;
+        return gates.Of(plan.Mandate).ForPlan is GateVerdict.Open
+            && gates.Of(Mandate.Direct(replacement: replica)).ForAction(1) is GateVerdict.Open;
     }
 
     private Task<FleetAnswer> ChangeAsync(NodeId node, MemberChange change, Resize resize, CancellationToken cancellation) =>

@@ -11,9 +11,10 @@ internal sealed record Mandate(Plan Plan, PlanState State, DateTimeOffset? Start
     public Mandate? Resize { get; init; }
 
     /// <summary>Work that needs no approval: an operator's direct request, or the cleanup after a resize.</summary>
-    public static Mandate Direct(Move? move = null, LeaderTransfer? transfer = null, PlanResize? resize = null) => new(
+    public static Mandate Direct(
+        Move? move = null, LeaderTransfer? transfer = null, ReplicaReplacement? replacement = null, PlanResize? resize = null) => new(
         new Plan(
             PlanKinds.Manual, default, 0, "", move is null ? [] : [move], new PlanPreconditions([], [], 0, []),
-            transfer is null ? [] : [transfer], Resize: resize),
+            transfer is null ? [] : [transfer], replacement is null ? [] : [replacement], resize),
         PlanState.Running, null, new ApprovalTerms { IsAdvice = false, IsForWindow = false }, PolicyFacts.Nothing);
 }

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -11,11 +12,12 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// Decides whether a move may start now. Every start on every engine asks it at the last moment, and pages ask it what a plan waits for.
 /// </summary>
 /// <param name="now">Model time.</param>
-internal sealed class StartGate(FleetState cluster, SettingsValues settings, DateTimeOffset now, Mandate mandate)
+internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, DateTimeOffset now, Mandate mandate)
 {
+    private readonly SettingsValues settings = inForce.Values;
     private PlanConstraints? constraints;
 
-    public StartCalendar Calendar { get; } = new(settings, mandate);
+    public StartCalendar Calendar { get; } = new(inForce.Values, mandate);
 
     /// <summary>The verdict on the plan as a whole, and on a step of a resize.</summary>
     public GateVerdict ForPlan => field ??= Decide();
@@ -56,6 +58,12 @@ internal sealed class StartGate(FleetState cluster, SettingsValues settings, Dat
         if (IsAdvice(cluster, mandate.Plan))
         {
             return Hold(PlanWaitKind.AdviceOnly, $"the plan is advice only. {cluster.AdviceOnly}");
+        }
+
+        // A resize that has not started becomes stale instead.
+        if (inForce.ForbidsScaling && mandate is { Resize: not null } or { State: PlanState.Running, Plan.Resize: not null })
+        {
+            return Hold(PlanWaitKind.AdviceOnly, "a resize needs --allow-scaling. Restart with that flag, or stop the resize");
         }
 
         if (cluster.Halted)

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
@@ -16,6 +17,8 @@ public sealed class StartGateTests
 
     private FleetState cluster = Reports.State();
     private SettingsValues settings = new() { AutoApply = true, ExpireMinutes = 120, Policies = [Policy] };
+
+    private SettingsSnapshot InForce => new(1, null, "", "", settings, new(), new());
 
     public static TheoryData<string, string?> PolicyChanges => new()
     {
@@ -166,7 +169,16 @@ public sealed class StartGateTests
 
         var moves = MandateOf(ByAnn, PlanState.Running) with { Resize = MandateOf(ByPolicy, resize) };
 
-        Assert.IsType(expected, new StartGate(cluster, settings, Noon, moves).ForAction(1));
+        Assert.IsType(expected, new StartGate(cluster, InForce, Noon, moves).ForAction(1));
+    }
+
+    [Fact]
+    public void The_moves_of_a_resize_wait_without_the_flag_for_scaling()
+    {
+        var (plan, restarted) = (MandateOf(ByAnn, PlanState.Running), InForce with { ForbidsScaling = true });
+
+        Assert.Equal((PlanWaitKind.AdviceOnly, null), WaitOf(new StartGate(cluster, restarted, Noon, plan with { Resize = plan })));
+        Assert.IsType<GateVerdict.Open>(new StartGate(cluster, restarted, Noon, plan).ForPlan);
     }
 
     private static WindowRule Window(string name, int from, int to) =>
@@ -182,5 +194,5 @@ public sealed class StartGateTests
     }
 
     private StartGate Gate(DateTimeOffset now, ApprovalTerms terms, PlanState state = PlanState.Running) =>
-        new(cluster, settings, now, MandateOf(terms, state));
+        new(cluster, InForce, now, MandateOf(terms, state));
 }
