@@ -31,7 +31,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
 
-    /// <summary>The reasons that a refused revert names.</summary>
+    /// <summary>The reasons that a refused revert or edit names.</summary>
     private const int MaxFailures = 3;
 
     private readonly SemaphoreSlim one = new(1, 1);
@@ -174,14 +174,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
 
         var plan = PlanOf(state, back, $"Reverts plan {done.Id[..4]}", replicas, transfers: leaders);
-        var findings = FindingsOf(plan) with { Reverts = done.Id, MadeFrom = done.Id };
-        if (await check.FailuresAsync(new StoredPlan(plan.Hash, PlanState.Proposed, 0, plan, findings, null, [], []), cancellation) is [_, ..] failures)
-        {
-            return new Outcome("conflict", $"Plan {done.Id[..4]} cannot be reverted now: {string.Join("; ", failures.Take(MaxFailures))}.", done.Id);
-        }
-
-        await plans.ProposeAsync(plan, findings, by, cancellation);
-        return new Outcome(null, plan.Reason, plan.Hash);
+        return await ProposeIfValidAsync(plan, FindingsOf(plan) with { Reverts = done.Id, MadeFrom = done.Id }, "reverted", by, cancellation);
     }
 
     /// <summary>Proposes the moves that bring segments together in one shard. Id of the outcome is the plan's.</summary>
@@ -215,7 +208,19 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             [.. transfers.Select((t, i) => t with { Number = kept.Count + i + 1 })], [.. replicas.Select((r, i) => r with { Number = kept.Count + transfers.Count + i + 1 })]);
         var findings = plan.Moves.Length + plan.Transfers.Length > 0 ? FindingsOf(plan) with { Only = from.Findings.Only }
             : from.Findings with { Bytes = BytesOf(plan) };
-        await plans.ProposeAsync(plan, findings with { Reverts = from.Reverts, MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
+        return await ProposeIfValidAsync(plan, findings with { Reverts = from.Reverts, MadeFrom = from.Id, CutFrom = from.Largest }, "edited", by, cancellation);
+    }
+
+    // No search has checked a plan that is derived from another, so it could be stale from the start.
+    private async Task<Outcome> ProposeIfValidAsync(Plan plan, PlanFindings findings, string verb, Actor by, CancellationToken cancellation)
+    {
+        var failures = await check.FailuresAsync(new StoredPlan(plan.Hash, PlanState.Proposed, 0, plan, findings, null, [], []), cancellation);
+        if (failures.Count > 0)
+        {
+            return new Outcome("conflict", $"Plan {findings.MadeFrom![..4]} cannot be {verb} now: {string.Join("; ", failures.Take(MaxFailures))}.", findings.MadeFrom);
+        }
+
+        await plans.ProposeAsync(plan, findings, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 

@@ -78,7 +78,7 @@ internal sealed class PlanCheck(
             failures.Add(refusal.Detail.TrimEnd('.'));
         }
 
-        return failures;
+        return [.. failures.Distinct()];
     }
 
     /// <summary>Whether a manual plan has to wait, as after a restart, because it is unknown if its data fits on the target.</summary>
