@@ -54,8 +54,11 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
     }
 
     // An ETA moves with the clock, but the figures depend only on the steps in which its stages begin to count.
-    private static string KeyOf(StoredPlan plan, PlanEta eta, ScoreBoard board) => string.Join(
-        ' ', eta.Stages.Select(stage => $"{stage.Numbers.Count}@{board.Field.Starts.Count(start => start < stage.CountsFrom)}").Prepend(plan.Id));
+    private static string KeyOf(StoredPlan plan, PlanEta eta, ScoreBoard board)
+    {
+        var steps = eta.Stages.Select(stage => $"{stage.Numbers.Count}@{board.Field.Starts.Count(start => start < stage.CountsFrom)}");
+        return string.Join(' ', steps.Prepend(plan.Id));
+    }
 
     private PlanFindings FindingsOf(StoredPlan plan, PlanEta eta)
     {

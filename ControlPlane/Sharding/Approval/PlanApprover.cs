@@ -11,7 +11,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Approves a plan for a start, records the terms of the approval, and says what that start means.</summary>
 internal sealed class PlanApprover(
-    PlanStore plans, PlanningInputs inputs, PlanCheck check, CurrentFindings current, SettingsStore settings, IFleet fleet, ModelClock clock)
+    PlanStore plans, PlanningInputs inputs, PlanCheck check, CurrentFindings current, SettingsStore settings,
+    IFleet fleet, ModelClock clock)
 {
     /// <summary>Stores nothing.</summary>
     /// <param name="startAt">For <see cref="PlanTiming.At"/>; null is now.</param>

@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
-/// <summary>The times at which one plan may start moves: outside freezes, and inside its maintenance windows if it is bound to any.</summary>
+/// <summary>The times at which a plan may start moves: outside freezes, and inside the windows that it is bound to.</summary>
 internal sealed class StartCalendar
 {
     /// <summary>A plan that is interrupted more often than this has no predictable end.</summary>
@@ -67,7 +67,8 @@ internal sealed class StartCalendar
         if (WindowCalendar.Next(rules, now) is var (next, opens))
         {
             var whose = only is null ? "" : " of the approving policy";
-            return new(PlanWaitKind.MaintenanceWindow, $"maintenance window {next.Rule.Name}{whose} is closed until {opens:u}") { Until = opens };
+            var detail = $"maintenance window {next.Rule.Name}{whose} is closed until {opens:u}";
+            return new(PlanWaitKind.MaintenanceWindow, detail) { Until = opens };
         }
 
         var never = only is null ? "no maintenance window is ahead" : $"maintenance window {only} of the approving policy never opens";

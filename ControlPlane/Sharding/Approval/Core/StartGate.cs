@@ -27,7 +27,8 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
         mandate is { State: PlanState.Scheduled, StartAt: { } due } ? Calendar.Opens(due)?.AddMinutes(settings.ExpireMinutes) : null;
 
     /// <summary>Whether ShardConsole leaves a plan's moves to the operator's own tools.</summary>
-    public static bool IsAdvice(FleetState cluster, Shared.Plans.Plan plan) => cluster.AdviceOnly is not null && plan.Resize?.ByOwner != true;
+    public static bool IsAdvice(FleetState cluster, Shared.Plans.Plan plan) =>
+        cluster.AdviceOnly is not null && plan.Resize?.ByOwner != true;
 
     /// <summary>The verdict on one move, leader transfer or replica change.</summary>
     public GateVerdict ForAction(int number) =>
@@ -119,7 +120,9 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
     private string? WhyNoPolicy(PolicyFacts facts) => settings.AutoApply ? WhyTwoPeople(null, facts) : "automatic approval is off";
 
     private string? WhyTwoPeople(string? person, PolicyFacts facts) =>
-        AutoApply.WhyFourEyes(FourEyesRules.For(settings, person), facts) is { } why ? $"two-person approval is now required ({why})" : null;
+        AutoApply.WhyFourEyes(FourEyesRules.For(settings, person), facts) is { } why
+            ? $"two-person approval is now required ({why})"
+            : null;
 
     private string? WhyForbidden(int number)
     {

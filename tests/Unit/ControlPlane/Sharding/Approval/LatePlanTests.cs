@@ -73,7 +73,8 @@ public sealed class LatePlanTests : HotShardCase
     private Task ArrangeAsync(string situation)
     {
         WindowRule Window(WindowKind kind, double from, double to) => new(
-            "rule", kind, true, [], TimeOnly.FromDateTime(Now.AddHours(from).DateTime), TimeOnly.FromDateTime(Now.AddHours(to).DateTime), "UTC");
+            "rule", kind, true, [],
+            TimeOnly.FromDateTime(Now.AddHours(from).DateTime), TimeOnly.FromDateTime(Now.AddHours(to).DateTime), "UTC");
 
         World.Fleet.State = World.Fleet.State with
         {

@@ -74,7 +74,11 @@ public sealed class StartGateTests
     [Fact]
     public void A_policy_starts_moves_only_in_its_own_window()
     {
-        settings = settings with { Policies = [Policy with { Window = "night" }], Windows = [Window("day", 9, 17), Window("night", 22, 2)] };
+        settings = settings with
+        {
+            Policies = [Policy with { Window = "night" }],
+            Windows = [Window("day", 9, 17), Window("night", 22, 2)],
+        };
 
         Assert.Equal((PlanWaitKind.MaintenanceWindow, Noon.AddHours(10)), WaitOf(Gate(Noon, ByPolicy)));
         Assert.IsType<GateVerdict.Open>(Gate(Noon.AddHours(14).AddSeconds(-1), ByPolicy).ForPlan);

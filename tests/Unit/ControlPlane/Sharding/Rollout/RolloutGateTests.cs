@@ -48,7 +48,8 @@ public sealed class RolloutGateTests : RolloutCase
         World.Fleet.Show(Plan, 1, MigrationPhase.Done);
         await TurnsAsync(driver, 2);
 
-        Assert.Equal("the approval has lapsed: policy \"small\" is disabled; 1 move in flight may finish", wait.Detail.Replace('\u00A0', ' '));
+        Assert.Equal(
+            "the approval has lapsed: policy \"small\" is disabled; 1 move in flight may finish", wait.Detail.Replace('\u00A0', ' '));
         Assert.Equal(["done", "not begun", "not begun"], (await World.FindAsync(Plan)).Moves.Select(move => move.Outcome));
         var ended = await SummaryAsync(Plan);
         Assert.Equal((PlanState.Halted, 0), (ended.State, ended.MovesFailed));
