@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Checks;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
 
@@ -35,7 +36,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
             runs.Add(await RunAsync(seed));
         }
 
-        var reached = Enum.GetNames<Situation>().Concat(Enum.GetNames<StartKind>())
+        var reached = Enum.GetNames<Situation>().Concat(Enum.GetNames<StartKind>()).Concat(ScaleInCheck.Situations)
             .ToDictionary(name => name, name => runs.Count(run => run.Story.Reached.Contains(name)));
         output.WriteLine($"RESULT week seeds={runs.Count} {string.Join(' ', reached.Select(count => $"{count.Key}={count.Value}"))}");
         var failed = runs.FindAll(run => run.Story.Violations.Count > 0);

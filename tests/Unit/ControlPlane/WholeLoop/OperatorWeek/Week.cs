@@ -12,6 +12,9 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
 /// <summary>One seed's cluster, control plane and model. It moves the clock, and checks the product after each poll.</summary>
 internal sealed class Week : IAsyncDisposable
 {
+    /// <summary>Several times what a week needs. Work that never ends would be polled for days.</summary>
+    private const int MostPolls = 2000, MostPlans = 80;
+
     private static readonly TimeSpan ForecastPeriod = TimeSpan.FromMinutes(10);
 
     private readonly FakeTimeProvider time;
@@ -19,6 +22,7 @@ internal sealed class Week : IAsyncDisposable
     private readonly StartCheck starts;
     private readonly EndCheck ends;
     private DateTimeOffset forecastAt;
+    private int polls;
 
     public Week(int seed)
     {
@@ -32,6 +36,7 @@ internal sealed class Week : IAsyncDisposable
         File.WriteAllBytes(folder.DatabasePath, EmptyDatabase.Bytes);
         Plane = new WeekPlane(Cluster, Rules.Mode, folder, time, Story);
         (Book, starts, ends, Waits) = (new PlanBook(this), new StartCheck(this), new EndCheck(this), new WaitCheck(this));
+        ScaleIns = new ScaleInCheck(this);
     }
 
     public Random Random { get; }
@@ -47,6 +52,8 @@ internal sealed class Week : IAsyncDisposable
     public PlanBook Book { get; }
 
     public WaitCheck Waits { get; }
+
+    public ScaleInCheck ScaleIns { get; }
 
     public WeekPlane Plane { get; private set; }
 
@@ -137,6 +144,8 @@ internal sealed class Week : IAsyncDisposable
 
     private async Task PollAsync()
     {
+        Assert.True(++polls < MostPolls, $"The cluster never comes to rest: {Cluster.InFlight} in flight.");
+        Assert.True(Book.All.Count() < MostPlans, "Plans are proposed without end.");
         var members = Cluster.Servers;
         await Cluster.PollAsync(Plane, Load.Rates(Now - (WeekShape.Step / 2)));
         var isForecastDue = Now - forecastAt >= ForecastPeriod && Load.Rises.Exists(rise => rise.IsPredicted && rise.To > Now);
@@ -152,7 +161,9 @@ internal sealed class Week : IAsyncDisposable
         await Book.ReadAsync();
         var started = await starts.CheckAsync(isDirect: false);
         await Waits.CheckAfterPollAsync(isClusterBusy: started + inFlight + Cluster.InFlight > 0);
+        starts.CheckPausedMigrations();
         ends.Check();
+        ScaleIns.Check();
         Book.Settle();
     }
 

@@ -40,6 +40,7 @@ internal sealed class WeekPlane : IAsyncDisposable
         });
         var settings = HostSettings.Read(flags);
         settings.Scaling.Allow = mode == Mode.Scaling;
+        settings.Scaling.HandedOver = string.Join(',', cluster.Provisioner.HandedOver);
         var collection = new ServiceCollection().AddLogging(log => log.SetMinimumLevel(LogLevel.Error).AddProvider(story));
         ControlPlaneHost.AddAll(collection, settings, folder, new ModelClock(time, ModelClockAnchor.Fresh(time.GetUtcNow(), 1)));
         collection.ConfigureDbContext<ControlPlaneDb>(options => options.AddInterceptors(NoSync.Instance), ServiceLifetime.Singleton);

@@ -13,7 +13,7 @@ internal sealed class AlertCheck(Week week)
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(65);
 
     /// <summary>Does nothing unless every open plan will have run only after the overload of that server has begun.</summary>
-    public async Task CheckLatePlanAsync(Rise overload, int server)
+    public async Task CheckLatePlanAsync(Rise overload, int server, Situation situation)
     {
         await week.WatchAsync();
         if (!AreAllLate(overload) || CpuOf(server) is not { } cpu || !(cpu.Peak > 1.2 * cpu.ComfortZone))
@@ -23,7 +23,7 @@ internal sealed class AlertCheck(Week week)
 
         var name = week.Cluster.NameOf(server);
         var text = FormattableString.Invariant($"{name} reaches {cpu.Peak:P0} from {overload.From:MM-dd HH:mm}, before any plan starts");
-        week.Story.Reach(Situation.LatePlan);
+        week.Story.Reach(situation);
         if (cpu.PeakAfterPlan <= cpu.ComfortZone)
         {
             var shown = FormattableString.Invariant($"{text}, but shows {cpu.PeakAfterPlan:P0} after the plan");
@@ -54,9 +54,13 @@ internal sealed class AlertCheck(Week week)
     private bool AreAllLate(Rise overload)
     {
         var open = week.Book.All.Where(plan => plan.IsOpen).ToList();
-        return open.Count > 0 && week.Now + Margin < overload.From && week.Cluster.Down.Count == 0 && week.Cluster.InFlight == 0
-            && open.TrueForAll(plan => week.Rules.EarliestStart(week.Book.ApprovalOf(plan), week.Now) > overload.From + Margin);
+        return open.Count > 0 && week.Now < overload.From && week.Cluster.Down.Count == 0 && week.Cluster.InFlight == 0
+            && open.TrueForAll(plan => IsLate(plan, overload));
     }
+
+    // A pause has no end to count on.
+    private bool IsLate(KnownPlan plan, Rise overload) => (week.Rules.IsPaused && plan.IsGoing)
+        || week.Rules.EarliestStart(week.Book.ApprovalOf(plan), week.Now) > overload.From + Margin;
 
     /// <summary>True also if the cause passes first.</summary>
     private async Task<bool> AppearsAsync(Func<NeedsYou, bool> isExpected, Func<bool> lasts)

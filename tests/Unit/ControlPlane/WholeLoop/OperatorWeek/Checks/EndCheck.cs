@@ -26,6 +26,11 @@ internal sealed class EndCheck(Week week)
     private string? Fault(KnownPlan plan, List<Obstacle> obstacles)
     {
         var (state, approval) = (plan.Summary.State, plan.Approval!);
+        if (state == PlanState.Halted && plan.CancelledSegments.Count > 0 && plan.CancelledSegments.Count == plan.Summary.Moves)
+        {
+            return null;
+        }
+
         if (plan.IsUndisturbed && state is not (PlanState.Done or PlanState.Expired))
         {
             return $"an accepted {plan.Summary.Purpose} plan does not work";

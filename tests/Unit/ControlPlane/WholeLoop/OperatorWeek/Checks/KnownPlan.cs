@@ -18,6 +18,14 @@ internal sealed class KnownPlan(PlanSummary summary)
 
     public bool IsGoing => Summary.State is PlanState.Approved or PlanState.Scheduled or PlanState.Running;
 
+    public bool IsScaleIn => Summary.Resize?.Change < 0;
+
+    /// <summary>The segments whose migration the operator has paused.</summary>
+    public HashSet<int> PausedSegments { get; } = [];
+
+    /// <summary>The segments whose migration the operator has cancelled.</summary>
+    public HashSet<int> CancelledSegments { get; } = [];
+
     /// <summary>It was going at some time since the end of the previous poll.</summary>
     public bool WasGoing { get; set; }
 

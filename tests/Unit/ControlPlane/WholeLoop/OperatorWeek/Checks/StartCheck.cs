@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Checks;
@@ -29,7 +30,14 @@ internal sealed class StartCheck(Week week)
                 week.Story.Fail("work starts without a plan", text);
             }
 
-            var objections = owners.DefaultIfEmpty().Select(plan => Objection(start, plan)).ToList();
+            var objections = new List<string?>();
+            foreach (var plan in owners.DefaultIfEmpty())
+            {
+                objections.Add(Objection(start, plan, await OpenMovesAsync(start, plan)));
+            }
+
+            week.Story.Reach(Situation.GroupMoves, week.Rules.Constraints.Any(constraint =>
+                constraint.Kind == Restriction.Together && constraint.Members.Intersect(start.Segments).Any()));
             if (!objections.Contains(null))
             {
                 week.Story.Fail($"work starts despite {objections[0]}", text);
@@ -37,6 +45,20 @@ internal sealed class StartCheck(Week week)
         }
 
         return starts.Count;
+    }
+
+    /// <summary>A migration that the operator has paused does not cut over.</summary>
+    public void CheckPausedMigrations()
+    {
+        foreach (var plan in week.Book.All.Where(plan => plan.PausedSegments.Count > 0))
+        {
+            var moved = week.Plane.Queries.Migrations().Select(row => row.Status).FirstOrDefault(move =>
+                week.Book.Find(move.PlanHash) == plan && plan.PausedSegments.Contains(move.Segment.Value) && move.Phase.IsCommitted());
+            if (moved is not null)
+            {
+                week.Story.Fail("a paused migration commits", $"migration {moved.Id} of {plan.Name}");
+            }
+        }
     }
 
     private static bool Explains(PlanDetail plan, Start start) => start.Kind switch
@@ -50,7 +72,7 @@ internal sealed class StartCheck(Week week)
     // Where the cluster is not told the plan, any plan that contains the action may be its owner.
     private async Task<List<KnownPlan>> OwnersAsync(Start start)
     {
-        if (week.Book.Find(start.Plan) is { } named)
+        if (week.Book.All.LastOrDefault(plan => plan == week.Book.Find(start.Plan) || Removes(plan, start.Server)) is { } named)
         {
             return [named];
         }
@@ -64,11 +86,34 @@ internal sealed class StartCheck(Week week)
         return owners;
     }
 
-    private string? Objection(Start start, KnownPlan? plan)
+    private bool Removes(KnownPlan plan, int? server) =>
+        server is not null && plan.Summary.State is PlanState.Running or PlanState.Halted or PlanState.Failed
+        && plan.Summary.Resize?.Remove.Contains(week.Cluster.IdOf(server.Value)) == true;
+
+    private async Task<OpenMoves> OpenMovesAsync(Start start, KnownPlan? plan)
     {
-        if (week.Rules.Forbidding(start) is { } constraint)
+        if (plan is null || start.Route is null || week.Rules.Constraints.Count == 0)
         {
-            return constraint.Pinned.Count > 0 ? "a pin" : "an exclusion";
+            return OpenMoves.None;
+        }
+
+        var moves = (await week.Plane.Plans.FindAsync(plan.Id, default))!.Moves;
+        var target = moves.First(move => move.Move.Segment.Value == start.Segments[0]).Move.To;
+        var open = moves.Where(move => move.Outcome is null).ToLookup(move => move.Move.To == target, move => (int)move.Move.Segment.Value);
+        return new OpenMoves([.. open[true]], [.. open[false]]);
+    }
+
+    private string? Objection(Start start, KnownPlan? plan, OpenMoves open)
+    {
+        if (week.Rules.Forbidding(start, open) is { } constraint)
+        {
+            return $"a constraint of the kind {constraint.Kind}";
+        }
+
+        if (plan is not null && start.Kind != StartKind.Rollback
+            && (plan.PausedSegments.Overlaps(start.Segments) || plan.CancelledSegments.Overlaps(start.Segments)))
+        {
+            return "a pause or a cancellation of its migration";
         }
 
         // A resize that has ended still removes its empty servers, but not in a pause or a freeze.
@@ -79,7 +124,7 @@ internal sealed class StartCheck(Week week)
             return "a missing or withdrawn approval";
         }
 
-        if (start.Kind is StartKind.Provision or StartKind.Join && week.Rules.Mode != Mode.Scaling)
+        if (start.Kind is StartKind.Provision or StartKind.Join or StartKind.Drain && week.Rules.Mode != Mode.Scaling)
         {
             return "the lack of --allow-scaling";
         }

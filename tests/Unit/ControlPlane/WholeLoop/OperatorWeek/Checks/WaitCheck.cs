@@ -91,16 +91,21 @@ internal sealed class WaitCheck(Week week)
             PlanWaitKind.MaintenanceWindow => ahead.Contains(Obstacle.MaintenanceWindow) || ahead.Contains(Obstacle.PolicyWindow)
                 || (approval?.Binding == WindowBinding.Unknown && !rules.IsInMaintenance(week.Now)),
             PlanWaitKind.NodeDown or PlanWaitKind.ClusterUnreachable or PlanWaitKind.NotMeasured => week.SteadyPolls <= Patience,
+            PlanWaitKind.MigrationPaused => plan.PausedSegments.Count > 0,
 
-            // This operator pauses no single migration, and sets no limit on latency.
-            PlanWaitKind.MigrationPaused or PlanWaitKind.ClientLatency => false,
+            // This operator sets no limit on latency.
+            PlanWaitKind.ClientLatency => false,
             _ => true,
         };
     }
 
     private bool ExplainsIdleness(KnownPlan plan) => plan.Summary.Wait?.Kind switch
     {
-        null or PlanWaitKind.Approval or PlanWaitKind.ConcurrencyLimit or PlanWaitKind.MigrationQueued => false,
+        null or PlanWaitKind.Approval => false,
+
+        // A paused migration may keep its place. Its own plan has to name the pause.
+        PlanWaitKind.ConcurrencyLimit or PlanWaitKind.MigrationQueued =>
+            plan.PausedSegments.Count == 0 && week.Book.All.Any(other => other.PausedSegments.Count > 0),
         PlanWaitKind.RollbackWindow => week.Cluster.Retained.Count > 0,
         _ => true,
     };

@@ -40,7 +40,12 @@ internal abstract class ModelCluster
 
     public abstract NodeId IdOf(int server);
 
+    public abstract int NumberOf(NodeId node);
+
     public abstract int LeaderOf(int segment);
+
+    /// <summary>A number that is equal for the segments of one shard.</summary>
+    public virtual int ShardOf(int segment) => LeaderOf(segment);
 
     public IEnumerable<int> SegmentsOf(int server) => Enumerable.Range(0, WeekShape.Segments).Where(s => LeaderOf(s) == server);
 
@@ -65,10 +70,16 @@ internal abstract class ModelCluster
     /// <summary>Starts an empty server, and returns its number.</summary>
     public abstract int Provision();
 
+    /// <summary>Another tool adds a node, or a primary with its replica and a few segments.</summary>
+    public virtual void Grow() => Provision();
+
     /// <param name="shards">Each a primary, then its replicas.</param>
     public abstract Task<Progress> JoinAsync(IReadOnlyList<IReadOnlyList<Newcomer>> shards);
 
     public abstract Task<Progress> RemoveAsync(IReadOnlyList<Newcomer> servers, IReadOnlyDictionary<ShardId, int> copies);
+
+    protected Route RouteOf(int from, int to, IEnumerable<(int Segment, int To)> inFlight) => new(
+        from, to, [.. Enumerable.Range(0, WeekShape.Segments).Select(ShardOf)], inFlight.DistinctBy(move => move.Segment).ToDictionary());
 
     protected async Task<List<LoadReport>> ReportAsync(WeekPlane plane, ShardMap map, double[] rates)
     {

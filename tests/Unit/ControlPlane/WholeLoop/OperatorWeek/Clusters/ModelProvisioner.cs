@@ -11,10 +11,42 @@ internal sealed class ModelProvisioner(ModelCluster cluster, TimeProvider time) 
 
     private readonly Dictionary<string, (DateTimeOffset ReadyAt, List<string> Names)> requests = [];
     private readonly Dictionary<string, int> provided = [];
-    private readonly HashSet<(StartKind, NodeId)> begun = [];
+    private readonly HashSet<(StartKind Kind, int Server)> begun = [];
+    private readonly HashSet<int> stopped = [];
 
-    /// <summary>The first digits of the latest resize's id; null before the first.</summary>
+    /// <summary>The first digits of the latest scale-out's id; null before the first.</summary>
     public string? Resize { get; private set; }
+
+    /// <summary>The value of --handed-over at the next start.</summary>
+    public IReadOnlyList<string> HandedOver { get; private set; } = [];
+
+    /// <summary>The servers that a resize has taken out of the cluster, and that still run.</summary>
+    public IEnumerable<int> Departed =>
+        begun.Where(step => step.Kind == StartKind.Removal).Select(step => step.Server).Except(cluster.Servers).Except(stopped);
+
+    public bool HasBegun(StartKind step, int server) => begun.Contains((step, server));
+
+    public bool IsStopped(int server) => stopped.Contains(server);
+
+    public void HandOverAll()
+    {
+        HandedOver = [.. cluster.Servers.Select(cluster.NameOf)];
+        foreach (var server in cluster.Servers)
+        {
+            provided[cluster.NameOf(server)] = server;
+            begun.Remove((StartKind.Drain, server));
+        }
+    }
+
+    /// <summary>The simulated fleet gives a new node the number of a removed one.</summary>
+    public void Forget(int server)
+    {
+        begun.RemoveWhere(step => step.Server == server);
+        stopped.Remove(server);
+    }
+
+    public Task<string?> LocateAsync(string name, CancellationToken cancellation) =>
+        Task.FromResult<string?>(cluster.NameOf(provided[name]));
 
     public Task<Delivery> StartAsync(ServerRequest request, CancellationToken cancellation)
     {
@@ -43,6 +75,7 @@ internal sealed class ModelProvisioner(ModelCluster cluster, TimeProvider time) 
     public Task StopAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         Assert.Empty(cluster.Servers.Intersect(names.Select(name => provided[name])));
+        stopped.UnionWith(names.Select(name => provided[name]));
         return Task.CompletedTask;
     }
 
@@ -51,23 +84,29 @@ internal sealed class ModelProvisioner(ModelCluster cluster, TimeProvider time) 
 
     public Task<Progress> JoinAsync(IReadOnlyList<IReadOnlyList<Newcomer>> shards, CancellationToken cancellation)
     {
-        Observe(StartKind.Join, shards.SelectMany(shard => shard));
+        Observe(StartKind.Join, shards.SelectMany(shard => shard, (_, server) => server.Node));
         return cluster.JoinAsync(shards);
+    }
+
+    public Task<Progress> PrepareDrainAsync(IReadOnlyList<NodeId> servers, CancellationToken cancellation)
+    {
+        Observe(StartKind.Drain, servers);
+        return Task.FromResult(Progress.Done);
     }
 
     public Task<Progress> RemoveAsync(
         IReadOnlyList<Newcomer> servers, IReadOnlyDictionary<ShardId, int> copies, CancellationToken cancellation)
     {
         // Releasing a server that never joined changes nothing in the cluster.
-        Observe(StartKind.Removal, servers.IntersectBy(cluster.Servers.Select(cluster.IdOf), server => server.Node));
+        Observe(StartKind.Removal, servers.Select(server => server.Node).Intersect(cluster.Servers.Select(cluster.IdOf)));
         return cluster.RemoveAsync(servers, copies);
     }
 
-    private void Observe(StartKind kind, IEnumerable<Newcomer> servers)
+    private void Observe(StartKind kind, IEnumerable<NodeId> servers)
     {
-        foreach (var server in servers.Where(server => begun.Add((kind, server.Node))))
+        foreach (var server in servers.Select(cluster.NumberOf).Where(server => begun.Add((kind, server))))
         {
-            cluster.Starts.Add(new Start(kind, $"the step {kind} for {server.Address}") { Plan = Resize });
+            cluster.Starts.Add(new Start(kind, $"the step {kind} for {cluster.NameOf(server)}") { Plan = Resize, Server = server });
         }
     }
 }

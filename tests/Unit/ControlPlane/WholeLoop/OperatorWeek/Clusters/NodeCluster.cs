@@ -44,15 +44,22 @@ internal sealed class NodeCluster : ModelCluster
 
     public override IReadOnlyList<int> Servers => [.. Fleet.Members.Select(member => (int)member.Id.Value)];
 
-    public override int InFlight => Fleet.State.Migrations.Count(move => begun.Contains(move.Id) && move.Phase.TakesPlace())
+    public override int InFlight => Copying.Count(move => !move.Paused)
         + Fleet.State.ReplicaChanges.Count(change => change.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled));
 
     public override IReadOnlyList<int> Retained =>
         [.. Fleet.State.Migrations.Where(move => move.Phase == MigrationPhase.Retaining).Select(move => (int)move.Segment.Value)];
 
+    private IEnumerable<MigrationStatus> Copying =>
+        Fleet.State.Migrations.Where(move => begun.Contains(move.Id) && move.Phase.TakesPlace());
+
     public override string NameOf(int server) => $"n{server:000}";
 
     public override NodeId IdOf(int server) => new((ulong)server);
+
+    public override int NumberOf(NodeId node) => (int)node.Value;
+
+    public override int ShardOf(int segment) => Fleet.State.Map.Owners[segment].Value;
 
     public override int LeaderOf(int segment) => (int)Fleet.State.Map.Find(Fleet.State.Map.Owners[segment])!.PreferredLeader.Value;
 
@@ -93,13 +100,14 @@ internal sealed class NodeCluster : ModelCluster
     public void ObserveMigrations()
     {
         foreach (var move in Fleet.State.Migrations.Where(move =>
-            (move.Base != 0 || move.Log.Any(entry => entry.Phase == MigrationPhase.Shadowing)) && begun.Add(move.Id)))
+            (move.Base != 0 || move.Log.Any(entry => entry.Phase == MigrationPhase.Shadowing)) && begun.Add(move.Id)).ToList())
         {
             var (kind, noun) = move.Base == 0 ? (StartKind.Migration, "migration") : (StartKind.Rollback, "rollback");
             Starts.Add(new Start(kind, $"{noun} {move.Id} of segment {move.Segment} from {move.From} to {move.To}")
             {
                 Plan = move.PlanHash,
                 Segments = [move.Segment.Value],
+                Route = RouteOf(move.From.Value, move.To.Value, Copying.Select(m => ((int)m.Segment.Value, (int)m.To.Value))),
                 Receivers = [.. Fleet.State.Map.Find(move.To)!.Replicas.Select(node => (int)node.Value)],
             });
         }
@@ -115,6 +123,7 @@ internal sealed class NodeCluster : ModelCluster
     {
         Assert.True(Fleet.AddNodeAsync("", default).IsCompletedSuccessfully);
         port.Publish();
+        Provisioner.Forget(Servers.Max());
         return Servers.Max();
     }
 

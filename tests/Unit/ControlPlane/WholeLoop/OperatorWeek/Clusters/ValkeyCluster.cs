@@ -41,6 +41,8 @@ internal sealed class ValkeyCluster : ModelCluster
 
     public override NodeId IdOf(int server) => new(Convert.ToUInt64(all[server].Id[..16], 16));
 
+    public override int NumberOf(NodeId node) => Find(node).Number;
+
     public override int LeaderOf(int segment)
     {
         var slot = segment * ValkeyJobs.SlotsPerSegment;
@@ -97,6 +99,16 @@ internal sealed class ValkeyCluster : ModelCluster
     {
         all.Add(new ValkeyServer(all.Count));
         return all.Count - 1;
+    }
+
+    public override void Grow()
+    {
+        var (primary, replica) = (all[Provision()], all[Provision()]);
+        (primary.IsMember, replica.IsMember, replica.Primary) = (true, true, primary);
+        var busy = copies.SelectMany(copy => ValkeyJobs.SegmentsIn(copy.Slots)).ToList();
+        var taken = Members.SelectMany(server => ValkeyJobs.SegmentsIn(server.Slots).Except(busy).Skip(1).TakeLast(2)).ToList();
+        all.ForEach(server => server.Slots = SlotsOf(ValkeyJobs.SegmentsIn(server.Slots).Except(taken)));
+        primary.Slots = SlotsOf(taken);
     }
 
     public override Task<Progress> JoinAsync(IReadOnlyList<IReadOnlyList<Newcomer>> shards)
@@ -163,6 +175,8 @@ internal sealed class ValkeyCluster : ModelCluster
         {
             Plan = plan,
             Segments = segments,
+            Route = RouteOf(
+                source.Number, target.Number, copies.SelectMany(c => ValkeyJobs.SegmentsIn(c.Slots), (c, s) => (s, c.Target.Number))),
             Receivers = [.. Members.Where(server => (server.Primary ?? server) == target).Select(server => server.Number)],
         });
     }

@@ -26,9 +26,6 @@ internal enum Mode
 /// <param name="Window">Empty for any time.</param>
 internal sealed record Policy(string Name, bool IsEnabled, int MaxMoves, IReadOnlyList<string> Kinds, string Window);
 
-/// <summary>Pins segments or excludes servers. A server keeps its number under any address.</summary>
-internal sealed record Constraint(string Name, IReadOnlyList<int> Pinned, IReadOnlyList<int> Excluded);
-
 /// <summary>What the operator has put in force, and what the manual concludes from it. It uses no code of the product.</summary>
 internal sealed record Rules(Mode Mode)
 {
@@ -54,8 +51,7 @@ internal sealed record Rules(Mode Mode)
 
     public IEnumerable<DateTimeOffset> EdgesAfter(DateTimeOffset at) => Windows.SelectMany(window => window.EdgesAfter(at)).Order();
 
-    public Constraint? Forbidding(Start start) => Constraints.FirstOrDefault(constraint =>
-        constraint.Pinned.Intersect(start.Segments).Any() || constraint.Excluded.Intersect(start.Receivers).Any());
+    public Constraint? Forbidding(Start start, OpenMoves open) => Constraints.FirstOrDefault(constraint => constraint.Forbids(start, open));
 
     /// <summary>Everything that keeps work from starting at a time.</summary>
     /// <param name="approval">Null for work that belongs to no plan.</param>

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Checks;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
 
@@ -37,6 +38,7 @@ internal sealed class ClusterActions(Week week, ConstraintActions constraints)
     public Task RestartAsync(Mode mode)
     {
         week.Story.Reach(Situation.RestartWhileRunning, IsPlanRunning);
+        week.ScaleIns.Count(Interruption.Restart);
         week.Story.Tell($"restart the control plane in the mode {mode}");
         week.Book.Disturb();
         return week.RestartAsync(mode);
@@ -110,7 +112,7 @@ internal sealed class ClusterActions(Week week, ConstraintActions constraints)
         }
 
         var moved = server ?? week.Random.Pick(valkey.Servers);
-        var (before, isExcluded) = (valkey.NameOf(moved), week.Rules.Constraints.Any(constraint => constraint.Excluded.Contains(moved)));
+        var (before, isExcluded) = (valkey.NameOf(moved), week.Rules.Constraints.Any(constraint => constraint.Excludes(moved)));
         week.Story.Reach(Situation.ExcludedServerReaddressed, isExcluded);
         constraints.OutdatedNames.AddRange(isExcluded ? [] : [before]);
         valkey.Down.Remove(moved);

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Api.Configuration;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Platform.Tables;
+using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Checks;
 using ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Model;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
@@ -25,15 +26,50 @@ internal sealed class ConstraintActions(Week week)
         var servers = week.ListedServers;
         var target = servers.FirstOrDefault(server => week.Cluster.IdOf(server) == move?.ToNode, week.Random.Pick(servers));
         week.Story.Reach(Situation.ConstraintAgainstOpenPlan, move is not null);
-        await (week.Random.Chance(0.5)
-            ? AddAsync([move?.Move.Segment.Value ?? week.Random.Next(WeekShape.Segments)], [])
-            : AddAsync([], [target]));
+        await week.Random.OneOfAsync(
+            (1, () => AddAsync(Restriction.Pin, [move?.Move.Segment.Value ?? week.Random.Next(WeekShape.Segments)])),
+            (1, () => AddAsync(Restriction.Exclude, [target])), (move is null ? 0 : 1, () => RelateAsync(plan!)));
     }
 
-    public async Task<Constraint> AddAsync(IReadOnlyList<int> pinned, IReadOnlyList<int> excluded)
+    /// <summary>Ties a segment that a plan has yet to move to another: of the same plan, of its source, or of its target.</summary>
+    public async Task RelateAsync(KnownPlan plan)
     {
-        var constraint = new Constraint($"keep-{++constraints}", pinned, excluded);
-        var (action, refusal) = await SubmitAsync(constraint.Name, pinned, [.. excluded.Select(week.Cluster.NameOf)]);
+        var moves = (await week.Plane.Plans.FindAsync(plan.Id, default))!.Moves;
+        if (moves.LastOrDefault(move => move.Outcome is null) is not { } last)
+        {
+            return;
+        }
+
+        var (segment, isRunning) = ((int)last.Move.Segment.Value, plan.Summary.State == PlanState.Running);
+        var planned = moves.Select(move => (int)move.Move.Segment.Value).ToList();
+        var staying = Enumerable.Range(0, WeekShape.Segments).Except(planned).ToList();
+        Task TieAsync(Restriction kind, IEnumerable<int> others, Situation? situation = null)
+        {
+            if (others.Except([segment]).ToList() is not { Count: > 0 } choices)
+            {
+                return Task.CompletedTask;
+            }
+
+            week.Story.Reached.UnionWith(situation is null ? [] : [$"{situation}"]);
+            return AddAsync(kind, [segment, week.Random.Pick(choices)]);
+        }
+
+        await week.Random.OneOfAsync(
+            (2, () => TieAsync(
+                Restriction.Apart, staying.Where(other => week.Cluster.IdOf(week.Cluster.LeaderOf(other)) == last.ToNode),
+                isRunning ? Situation.ApartAgainstRunningPlan : Situation.ApartAgainstWaitingPlan)),
+            (2, () => TieAsync(
+                Restriction.Together, staying.Where(other => week.Cluster.ShardOf(other) == week.Cluster.ShardOf(segment)),
+                isRunning ? Situation.TogetherAgainstRunningPlan : Situation.TogetherAgainstWaitingPlan)),
+            (1, () => TieAsync(Restriction.Apart, planned)), (2, () => TieAsync(Restriction.Together, planned)));
+    }
+
+    public async Task<Constraint> AddAsync(Restriction kind, IReadOnlyList<int> members)
+    {
+        var constraint = new Constraint($"keep-{++constraints}", kind, members);
+        var (action, refusal) = await (kind == Restriction.Exclude
+            ? SubmitAsync(constraint.Name, kind, [], [.. members.Select(week.Cluster.NameOf)])
+            : SubmitAsync(constraint.Name, kind, members, []));
         if (refusal is null)
         {
             week.Rules = week.Rules with { Constraints = [.. week.Rules.Constraints, constraint] };
@@ -52,7 +88,7 @@ internal sealed class ConstraintActions(Week week)
         var name = $"keep-{++constraints}";
         var known = week.Cluster.NameOf(week.Random.Pick(week.ListedServers));
         var unknown = week.Random.Pick([known + "0", "localhost:6379", $"{week.Plane.Queries.Shards()[0].Id}", .. OutdatedNames]);
-        var (action, refusal) = await SubmitAsync(name, [], week.Random.Chance(0.3) ? [known, unknown] : [unknown]);
+        var (action, refusal) = await SubmitAsync(name, Restriction.Exclude, [], week.Random.Chance(0.3) ? [known, unknown] : [unknown]);
         week.Story.Reach(Situation.UnknownName);
         week.Story.Tell(refusal is null ? action : $"{action}: refused. {refusal}");
         if (refusal is null)
@@ -84,15 +120,16 @@ internal sealed class ConstraintActions(Week week)
         await week.RecordAsync($"remove the constraint {name}");
     }
 
-    private async Task<(string Action, string? Refusal)> SubmitAsync(string name, IReadOnlyList<int> segments, IReadOnlyList<string> nodes)
+    private async Task<(string Action, string? Refusal)> SubmitAsync(
+        string name, Restriction kind, IReadOnlyList<int> segments, IReadOnlyList<string> nodes)
     {
         var members = nodes.Count > 0
-            ? $"kind: exclude, nodes: [{string.Join(", ", nodes.Select(node => $"\"{node}\""))}]"
-            : $"kind: pin, segments: [{string.Join(", ", segments)}]";
-        var item = $"{{name: {name}, {members}}}";
+            ? $"nodes: [{string.Join(", ", nodes.Select(node => $"\"{node}\""))}]"
+            : $"segments: [{string.Join(", ", segments)}]";
+        var item = $"{{name: {name}, kind: {kind.ToString().ToLowerInvariant()}, {members}}}";
         if (week.Random.Chance(0.5))
         {
-            var rule = new ConstraintRule(name, nodes.Count > 0 ? ConstraintKind.Exclude : ConstraintKind.Pin, true, segments, nodes);
+            var rule = new ConstraintRule(name, Enum.Parse<ConstraintKind>($"{kind}"), true, segments, nodes);
             var values = Desk.Current().Values;
             var outcome = await Desk.SaveAsync(values with { Constraints = [.. values.Constraints, rule] }, null, "root", "", default);
             return ($"save the constraint {item}", outcome.Done ? null : outcome.Detail);

@@ -9,6 +9,8 @@ internal sealed class SettingsActions(Week week)
 {
     private const string PolicyName = "auto";
 
+    private const int DefaultMaxPrimaries = 32;
+
     private static readonly TimeZoneInfo[] Zones = Array.ConvertAll(
         ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe"], TestZone.Of);
 
@@ -82,6 +84,32 @@ internal sealed class SettingsActions(Week week)
         var moved = Draw(old.IsFreeze, week.Now.AddMinutes(Random.Next(-60, 120)), TimeSpan.FromMinutes(Random.Pick(2, 61, 180)));
         var next = !isUsed && Random.Chance(0.3) ? old with { IsEnabled = !old.IsEnabled } : moved with { Name = old.Name };
         return SaveAsync($"change to {next}", Rules with { Windows = [.. others, next] });
+    }
+
+    /// <summary>Replaces the maintenance windows by one that is open or opens later, and gives it to the policy.</summary>
+    /// <param name="opening">When a closed one opens; null for two hours from now.</param>
+    public Task KeepOneMaintenanceWindowAsync(bool isOpen, DateTimeOffset? opening = null)
+    {
+        var window = Draw(isFreeze: false, isOpen ? week.Now.AddMinutes(-1) : opening ?? week.Now.AddHours(2), TimeSpan.FromHours(3));
+        return SaveAsync($"keep only {window}", Rules with
+        {
+            Windows = [.. Rules.Windows.Where(other => other.IsFreeze), window],
+            Policies = [.. Rules.Policies.Select(policy => policy with { Window = window.Name })],
+        });
+    }
+
+    /// <param name="maximum">Null for the default.</param>
+    public async Task SetScaleInAsync(bool isOn, int? maximum)
+    {
+        var desk = week.Plane.Get<ISettingsDesk>();
+        var values = desk.Current().Values;
+        var next = values with { ScaleIn = isOn, MaxPrimaries = maximum ?? DefaultMaxPrimaries };
+        if (next != values)
+        {
+            var outcome = await desk.SaveAsync(next, null, "root", "", default);
+            Assert.True(outcome.Done, outcome.Detail);
+            await week.RecordAsync($"turn scale-in {(isOn ? "on" : "off")}, with at most {next.MaxPrimaries} primaries");
+        }
     }
 
     public Task EnablePolicyAsync() => SaveAsync(

@@ -17,13 +17,17 @@ internal sealed class WeekScript
     private readonly SettingsActions settings;
     private readonly ConstraintActions constraints;
     private readonly ClusterActions cluster;
+    private readonly MigrationActions migrations;
     private readonly WeekTasks tasks;
+    private readonly ScaleInTask scaleIn;
 
     public WeekScript(Week week)
     {
         (this.week, plans, settings, constraints) = (week, new(week), new(week), new(week));
         cluster = new ClusterActions(week, constraints);
-        tasks = new WeekTasks(week, plans, settings, constraints, cluster);
+        migrations = new MigrationActions(week, cluster);
+        tasks = new WeekTasks(week, plans, settings, constraints, cluster, migrations);
+        scaleIn = new ScaleInTask(week, plans, settings, cluster);
     }
 
     private Random Random => week.Random;
@@ -57,8 +61,9 @@ internal sealed class WeekScript
         await week.RunUntilAsync(earliest.AddSeconds(Random.Next(SecondsPerTask)));
         await LiftAsync(probability: 0.7);
         await Random.OneOfAsync(
-            (6, tasks.MoveByHandAsync), (3, tasks.PredictOverloadAsync), (2, tasks.OverloadAsync), (2, tasks.ExcludeAsync),
-            (2, tasks.OutgrowAsync), week.Shape.Engine == Engine.Nodes ? (1, tasks.AddNodeAsync) : (2, tasks.AdviseAsync));
+            (3, tasks.MoveByHandAsync), (3, tasks.PredictOverloadAsync), (2, tasks.OverloadAsync), (2, tasks.ExcludeAsync),
+            (2, tasks.OutgrowAsync), week.Shape.Engine == Engine.Nodes ? (1, tasks.AddNodeAsync) : (2, tasks.AdviseAsync),
+            (5, scaleIn.RunAsync), (5, tasks.MeddleAsync), (3, tasks.DelayAsync));
     }
 
     // Skips the time in which the plans only wait, so that most interruptions meet a plan between two moves.
@@ -88,7 +93,8 @@ internal sealed class WeekScript
             (isBalancing ? 20 : 1, settings.ToggleLeaderBalancingAsync), (3, () => cluster.SetPauseAsync(!week.Rules.IsPaused)),
             (3, constraints.ForbidAsync), (1, constraints.ExcludeUnknownAsync), (4, () => plans.PressAsync(Random.Pick(open))),
             (1, tasks.MoveByHandAsync), (1, cluster.RollBackAsync), (1, cluster.TransferLeaderAsync), (2, cluster.FailOrRecoverAsync),
-            (1, cluster.FailOverAsync), (1, () => cluster.ReaddressAsync()), (2, cluster.RestartAsync));
+            (1, cluster.FailOverAsync), (1, () => cluster.ReaddressAsync()), (2, cluster.RestartAsync),
+            (2, migrations.PauseAsync), (2, migrations.CancelAsync));
     }
 
     private async Task TakeBackAsync()

@@ -7,7 +7,8 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Script;
 
 /// <summary>What the operator sets out to do. Most tasks leave a plan approved.</summary>
 internal sealed class WeekTasks(
-    Week week, PlanActions plans, SettingsActions settings, ConstraintActions constraints, ClusterActions cluster)
+    Week week, PlanActions plans, SettingsActions settings, ConstraintActions constraints, ClusterActions cluster,
+    MigrationActions migrations)
 {
     private readonly AlertCheck alerts = new(week);
 
@@ -72,8 +73,58 @@ internal sealed class WeekTasks(
             await plans.ApproveAsync(plan, PlanTiming.At, late);
         }
 
-        await alerts.CheckLatePlanAsync(rise, server);
+        await alerts.CheckLatePlanAsync(rise, server, Situation.LatePlan);
         await settings.SetPlanningAsync(isOn: true);
+    }
+
+    /// <summary>A plan is approved in time, and only then held until after its overload has begun.</summary>
+    public async Task DelayAsync()
+    {
+        var cause = Random.Pick(Situation.LateByFreeze, Situation.LateByPause, Situation.LateByPolicyWindow);
+        var isByPolicy = cause == Situation.LateByPolicyWindow;
+        await (isByPolicy ? settings.EnablePolicyAsync() : Task.CompletedTask);
+        var (rise, server) = AddHotSpot(week.Now.AddMinutes(isByPolicy ? Random.Next(14, 20) : Random.Next(100, 400)), isPredicted: true);
+        await week.ForecastAsync();
+
+        // Only the planner has its turn, or a policy's plan would start at once.
+        await week.Plane.PlanAsync();
+        await week.Book.ReadAsync();
+        if (!isByPolicy && Proposed is { } plan)
+        {
+            await plans.ApproveAsync(plan, PlanTiming.At, week.Now.AddMinutes(30));
+        }
+
+        if (!week.Book.Going.Any(going => (going.Approval?.Policy is not null) == isByPolicy))
+        {
+            return;
+        }
+
+        await settings.SetPlanningAsync(isOn: Random.Chance(0.3));
+        var end = rise.From.AddMinutes(Random.Next(70, 300));
+        await (cause switch
+        {
+            Situation.LateByFreeze => settings.AddAsync(settings.Draw(isFreeze: true, week.Now, end - week.Now)),
+            Situation.LateByPause => cluster.SetPauseAsync(true),
+            _ => settings.KeepOneMaintenanceWindowAsync(isOpen: false, end),
+        });
+        await alerts.CheckLatePlanAsync(rise, server, cause);
+        await settings.SetPlanningAsync(isOn: true);
+    }
+
+    /// <summary>Adds a constraint between two segments before or after a plan starts, or changes one of its migrations.</summary>
+    public async Task MeddleAsync()
+    {
+        if (await plans.MoveAsync() is not { } plan)
+        {
+            return;
+        }
+
+        var isEarly = Random.Chance(0.35);
+        await (isEarly ? constraints.RelateAsync(plan) : Task.CompletedTask);
+        await (week.Rules.Constraints.Count == 0 ? plans.ApproveFreshAsync(plan) : plans.ApproveAsync(plan, PlanTiming.Now));
+        await week.TickAsync();
+        await Random.MaybeAsync(isEarly ? 0 : 0.7, () => constraints.RelateAsync(plan));
+        await Random.OneOfAsync((2, migrations.PauseAsync), (1, migrations.CancelAsync), (1, () => Task.CompletedTask));
     }
 
     public async Task OverloadAsync()
@@ -92,6 +143,7 @@ internal sealed class WeekTasks(
     public async Task OutgrowAsync()
     {
         await cluster.EnterAsync(Mode.Scaling);
+        await settings.SetScaleInAsync(isOn: false, maximum: null);
         await Random.MaybeAsync(0.4, settings.EnablePolicyAsync);
         var from = week.Now.AddMinutes(Random.Pick(15, 90));
         var leaders = Enumerable.Range(0, WeekShape.Segments).Select(week.Cluster.LeaderOf).Distinct().Count();
@@ -128,10 +180,10 @@ internal sealed class WeekTasks(
     public async Task ExcludeAsync()
     {
         await constraints.ExcludeUnknownAsync();
-        if (week.Cluster is ValkeyCluster valkey && Random.Chance(0.3))
+        if (week.Cluster is ValkeyCluster valkey && Random.Chance(0.5))
         {
             var replica = Random.Pick([.. valkey.Replicas.Intersect(week.ListedServers)]);
-            var constraint = await constraints.AddAsync([], [replica]);
+            var constraint = await constraints.AddAsync(Restriction.Exclude, [replica]);
             valkey.Replace(replica);
             await cluster.HappenAsync($"another tool replaces {valkey.NameOf(replica)} by a new server");
             await alerts.CheckLostServerAsync(constraint);
@@ -140,7 +192,7 @@ internal sealed class WeekTasks(
 
         var server = week.Cluster.LeaderOf(Random.Next(WeekShape.Segments));
         var earlier = Random.Chance(0.5) ? await plans.MoveAsync(server) : null;
-        await constraints.AddAsync([], [server]);
+        await constraints.AddAsync(Restriction.Exclude, [server]);
         await Random.MaybeAsync(0.3, () => cluster.RestartAsync(week.Rules.Mode));
         await cluster.ReaddressAsync(server);
         await Random.MaybeAsync(0.3, () => cluster.RestartAsync(week.Rules.Mode));
