@@ -32,6 +32,7 @@ internal enum Situation
     TogetherAgainstWaitingPlan,
     TogetherAgainstRunningPlan,
     GroupMoves,
+    GroupPinnedWhileRunning,
     MigrationPausedOnValkey,
     MigrationPausedOnNodes,
     MigrationResumed,

@@ -50,8 +50,23 @@ internal sealed class ConstraintActions(Week week)
                 return Task.CompletedTask;
             }
 
-            week.Story.Reached.UnionWith(situation is null ? [] : [$"{situation}"]);
+            if (situation is { } reached)
+            {
+                week.Story.Reach(reached);
+            }
+
             return AddAsync(kind, [segment, week.Random.Pick(choices)]);
+        }
+
+        // If one segment of a group can no longer move, the others have to stay with it.
+        async Task GroupAsync()
+        {
+            await TieAsync(Restriction.Together, planned.Where(other => week.Cluster.ShardOf(other) == week.Cluster.ShardOf(segment)));
+            if (isRunning && week.Random.Chance(0.6))
+            {
+                week.Story.Reach(Situation.GroupPinnedWhileRunning);
+                await AddAsync(Restriction.Pin, [segment]);
+            }
         }
 
         await week.Random.OneOfAsync(
@@ -61,7 +76,7 @@ internal sealed class ConstraintActions(Week week)
             (2, () => TieAsync(
                 Restriction.Together, staying.Where(other => week.Cluster.ShardOf(other) == week.Cluster.ShardOf(segment)),
                 isRunning ? Situation.TogetherAgainstRunningPlan : Situation.TogetherAgainstWaitingPlan)),
-            (1, () => TieAsync(Restriction.Apart, planned)), (2, () => TieAsync(Restriction.Together, planned)));
+            (1, () => TieAsync(Restriction.Apart, planned)), (2, GroupAsync));
     }
 
     public async Task<Constraint> AddAsync(Restriction kind, IReadOnlyList<int> members)
