@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
@@ -58,7 +59,7 @@ internal enum WindowKind
 /// <param name="FirstDay">The first day on which it may start; null: no limit.</param>
 /// <param name="LastDay">The last day on which it may start; null: no limit.</param>
 internal sealed record WindowRule(
-    string Name, WindowKind Kind, bool Enabled, IReadOnlyList<DayOfWeek> Days, TimeOnly From, TimeOnly To, string TimeZone, DateOnly? FirstDay = null, DateOnly? LastDay = null);
+    string Name, WindowKind Kind, [Optional, DefaultParameterValue(true)] bool Enabled, IReadOnlyList<DayOfWeek> Days, TimeOnly From, TimeOnly To, string TimeZone, DateOnly? FirstDay = null, DateOnly? LastDay = null);
 
 /// <summary>A placement rule that every plan must follow.</summary>
 /// <param name="Name">1..64 characters, unique. Plans cite it in their reasons.</param>
@@ -67,7 +68,7 @@ internal sealed record WindowRule(
 /// <param name="Segments">At least one for pin, at least two for apart and together, and at most 1024.</param>
 /// <param name="Nodes">The nodes of an exclude constraint as they were written: names, addresses or ids. At least one.</param>
 /// <param name="Why">The reason, up to 500 characters.</param>
-internal sealed record ConstraintRule(string Name, ConstraintKind Kind, bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "")
+internal sealed record ConstraintRule(string Name, ConstraintKind Kind, [Optional, DefaultParameterValue(true)] bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "")
 {
     /// <summary>Hash tags such as "{tenant-3}". Each counts as the segment that holds its slot.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];

@@ -45,7 +45,7 @@ public sealed class ApproveTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
-        dialogs.WaitForAssertion(() => Assert.Contains("From 04:05, 12 segments start moving off s-07, at most 4 at a time, the last at 12:05.", TextOf(dialogs), StringComparison.Ordinal));
+        dialogs.WaitForAssertion(() => Assert.Contains("From 04:05, 12 segments start moving off s-07, between at most 4 pairs of shards at a time, the last at 12:05.", TextOf(dialogs), StringComparison.Ordinal));
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
     }

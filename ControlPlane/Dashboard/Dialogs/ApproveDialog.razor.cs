@@ -61,6 +61,8 @@ public sealed partial class ApproveDialog : IDisposable
 
     private DateTimeOffset? Schedule => StartAt ?? (!isRetiming && plan?.Summary.StartAt > now ? plan.Summary.StartAt : null);
 
+    private DateTimeOffset? Begins => eta is { Obstacle: not null, Start: { } delayed } ? delayed : Schedule;
+
     /// <summary>When the last move begins, where the plan is carried out in its own time and that is later than its start.</summary>
     private DateTimeOffset? LastStart => Schedule is { } at && at == plan!.Summary.StartAt && plan.Moves.Max(m => m.BeginsAt) is { } last && last - at >= TimeSpan.FromMinutes(1) ? last : null;
 

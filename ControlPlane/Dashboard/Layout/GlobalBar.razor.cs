@@ -23,9 +23,10 @@ public sealed partial class GlobalBar
         get
         {
             var (rules, now) = (Settings.Current().Values.Windows, Queries.Summary().Now);
-            if (WindowCalendar.Open(rules, WindowKind.Freeze, now) is { } freeze)
+            if (WindowCalendar.Freeze(rules, now) is { } freeze)
             {
                 return freeze.Unknown is not null ? ("Frozen", "time zone missing", true, $"{freeze.Rule.Name}: no migration starts {freeze.Lasts}.")
+                    : freeze.IsEndless ? ("Frozen", "without an end", true, $"{freeze.Rule.Name}: no migration starts until the windows are changed.")
                     : ("Frozen until", Zone.When(freeze.End, now), true, $"{freeze.Rule.Name}: no migration starts before {DisplayZone.Utc(freeze.End)}.");
             }
 

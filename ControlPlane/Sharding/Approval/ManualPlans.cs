@@ -33,8 +33,16 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
     }
 
     /// <summary>Proposes the same request again. "The best target" is chosen anew.</summary>
-    public async Task<Outcome> RefreshAsync(StoredPlan plan, Actor by, CancellationToken cancellation) =>
-        (await MakeAsync(plan.Findings.Manual!, by, plan, cancellation)).Outcome;
+    public async Task<Outcome> RefreshAsync(StoredPlan plan, Actor by, CancellationToken cancellation)
+    {
+        if (!PlanStates.Going.Contains(plan.State))
+        {
+            return (await MakeAsync(plan.Findings.Manual!, by, plan, cancellation)).Outcome;
+        }
+
+        var remedy = plan.State switch { PlanState.Scheduled => "Unschedule", PlanState.Running => "Stop", _ => "Reject" };
+        return new Outcome("moving", $"Plan {plan.Id[..4]} is {Show.Word(plan.State)}. {remedy} it before you recompute it.", plan.Id);
+    }
 
     /// <summary>Proposes some of a plan's moves in its place.</summary>
     public async Task<Outcome> EditAsync(StoredPlan plan, IReadOnlyList<Move> kept, string reason, Actor by, CancellationToken cancellation)

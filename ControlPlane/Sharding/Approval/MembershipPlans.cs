@@ -37,6 +37,9 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private readonly SemaphoreSlim one = new(1, 1);
     private readonly Dictionary<string, int> looksOver = [];
 
+    /// <summary>The version of the plans at which a node's fill had to wait for another plan.</summary>
+    private readonly Dictionary<NodeId, int> fillDeferredAt = [];
+
     /// <summary>The version of the plans at which no membership plan was open.</summary>
     private int? noneOpenAt;
 
@@ -91,9 +94,16 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
             : empties ? PlanOf(state, moves, $"Empties the shards that are removed with {name}{kept}", emptied: node)
             : PlanOf(state, moves, $"Fills the shards of new node {name}{kept}", share);
-        if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
+        var open = await OpenAsync(cancellation);
+        if (open.FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
             return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
+        }
+
+        // Two fills that share a segment would replace each other at every look.
+        if (by == PlanJob.By && !empties && open.FirstOrDefault(p => PlanSuccession.Replaces(plan, p.Plan, isSpared: false)) is { } first)
+        {
+            return new Outcome("conflict", $"The fill of {name} waits for plan {first.Id[..4]}.", first.Id);
         }
 
         await plans.ProposeAsync(plan, FindingsOf(plan), by, cancellation);
@@ -147,10 +157,13 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     }
 
     /// <summary>The segments, leaders and replicas that a plan moved go back to where they came from, as a plan of its own. Id of the outcome is that plan's.</summary>
-    public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation)
+    /// <param name="earlier">The revert that is recomputed, which may have been edited. The new one has no action that it lacks.</param>
+    public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation, Plan? earlier = null)
     {
         var state = fleet.State;
-        var ended = done.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome)).Select(m => m.Number).ToHashSet();
+
+        // A move that was rolled back may have been restored since.
+        var ended = done.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome) || m.Outcome == MoveOutcome.RolledBack).Select(m => m.Number).ToHashSet();
         var back = done.Plan.Moves.Where(m => ended.Contains(m.Number) && state.Map.OwnerOf(m.Segment) == m.To && state.Map.Find(m.From) is not null)
             .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved this segment from {m.From}.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
         var replicas = replacements.Back(state, done);
@@ -158,6 +171,13 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             .Where(t => ended.Contains(t.Number) && state.Map.Find(t.Shard) is { } shard && shard.PreferredLeader == t.To && shard.Replicas.Contains(t.From)
                 && state.Find(t.From) is { IsServing: true } && !state.Draining.Contains(t.From))
             .Select(t => new LeaderTransfer(0, t.Shard, t.To, t.From, t.PeakMillicores, $"Plan {done.Id[..4]} transferred this shard's leadership.")).ToList();
+        if (earlier is not null)
+        {
+            back = [.. back.IntersectBy(earlier.Moves.Select(m => m.Segment), m => m.Segment)];
+            leaders = [.. leaders.IntersectBy(earlier.Transfers.Select(t => t.Shard), t => t.Shard)];
+            replicas = [.. replicas.IntersectBy(earlier.Replacements.Select(r => (r.Shard, r.From)), r => (r.Shard, r.From))];
+        }
+
         if (done.State is not (PlanState.Done or PlanState.Failed or PlanState.Halted))
         {
             return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}; only a plan that has run can be reverted.", done.Id);
@@ -349,10 +369,18 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
 
     private async Task MaybeProposeFillAsync(FleetState state, NodeId node, CancellationToken cancellation)
     {
-        if (!scaling.IsResizing && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
-            && IsMeasured(state) && HaveReplicas(state, shards) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null)
+        var version = plans.Version;
+        if (fillDeferredAt.GetValueOrDefault(node, -1) == version)
         {
-            await MakeAsync(node, false, PlanJob.By, cancellation);
+            return;
+        }
+
+        fillDeferredAt.Remove(node);
+        if (!scaling.IsResizing && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
+            && IsMeasured(state) && HaveReplicas(state, shards) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null
+            && await MakeAsync(node, false, PlanJob.By, cancellation) is { Code: "conflict" })
+        {
+            fillDeferredAt[node] = version;
         }
     }
 

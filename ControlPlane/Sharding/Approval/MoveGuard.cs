@@ -34,6 +34,11 @@ internal sealed class MoveGuard(IFleet fleet, IPlanDesk plans, AuditTrail audit)
             return new Outcome("not-found", $"There is no plan {plan}.");
         }
 
+        if (detail.Summary.State.IsEnded())
+        {
+            return new Outcome("conflict", $"Plan {id[..4]} has ended. Recompute it, and accept fewer copies for the new plan.", id);
+        }
+
         if (detail.FewerCopies is not { } loss || fleet is not IMoveSafety safety)
         {
             return new Outcome("conflict", $"Plan {id[..4]} lowers the redundancy of no slot, so it needs no override.", id);

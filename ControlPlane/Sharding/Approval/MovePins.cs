@@ -30,7 +30,7 @@ internal sealed class MovePins(PlanStore plans, SettingsStore settings)
         return values with { Constraints = moved.Count == 0 ? [.. others] : [.. others, pin] };
     }
 
-    /// <summary>The pin is saved before the plan's mark is cleared, so a crash between the two only repeats it.</summary>
+    /// <summary>Pins the moves of plans that have ended without their pin, as after a stop.</summary>
     public async Task PollAsync(DateTimeOffset now, CancellationToken cancellation)
     {
         var version = plans.Version;
@@ -41,19 +41,24 @@ internal sealed class MovePins(PlanStore plans, SettingsStore settings)
 
         foreach (var plan in await plans.AwaitingPinAsync(cancellation))
         {
-            var moved = plan.Moves.Where(row => MoveOutcome.HasMoved(row.Outcome)).Select(row => plan.Plan.Moves[row.Number - 1]).ToList();
-            if (moved.Count > 0)
-            {
-                var (by, reason) = (plan.Log[0].By, $"pins what plan {plan.Id[..4]} moved");
-                var saved = await settings.ChangeAsync(
-                    current => (With(current.Values, plan.Id, moved), null), by, reason, null, cancellation);
-                var note = saved.Done ? $"is pinned by the constraint “{NameOf(plan.Id)}”" : $"could not be pinned: {saved.Detail}";
-                await plans.NoteAsync(plan.Id, now, by, $"what has moved {note}", cancellation, "plan-pin");
-            }
-
-            await plans.UpdateFindingsAsync(plan.Id, findings => findings with { IsPinPending = false }, null, cancellation);
+            await PinAsync(plan, now, cancellation);
         }
 
         seenVersion = version;
+    }
+
+    /// <summary>The pin is saved before the plan's mark is cleared, so a crash between the two only repeats it.</summary>
+    public async Task PinAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var moved = plan.Moves.Where(row => MoveOutcome.HasMoved(row.Outcome)).Select(row => plan.Plan.Moves[row.Number - 1]).ToList();
+        if (moved.Count > 0)
+        {
+            var (by, reason) = (plan.Log[0].By, $"pins what plan {plan.Id[..4]} moved");
+            var saved = await settings.ChangeAsync(current => (With(current.Values, plan.Id, moved), null), by, reason, null, cancellation);
+            var note = saved.Done ? $"is pinned by the constraint “{NameOf(plan.Id)}”" : $"could not be pinned: {saved.Detail}";
+            await plans.NoteAsync(plan.Id, now, by, $"what has moved {note}", cancellation, "plan-pin");
+        }
+
+        await plans.UpdateFindingsAsync(plan.Id, findings => findings with { IsPinPending = false }, null, cancellation);
     }
 }

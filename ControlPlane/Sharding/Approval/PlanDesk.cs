@@ -132,7 +132,7 @@ internal sealed class PlanDesk(
         return plan is null ? refusal!
             : plan.Plan.Resize is not null || plan.Findings.PartOf is not null
                 ? new Outcome("conflict", $"Plan {plan.Id[..4]} belongs to a resize, and those are recomputed after each forecast.", plan.Id)
-            : plan.Reverts is { } reverted ? await UndoAsync(reverted, by, cancellation)
+            : plan.Reverts is { } reverted ? await RevertAsync(reverted, plan.Plan, by, cancellation)
             : plan.Plan.Kind == PlanKinds.Membership && plan.Findings.Only is { } gathered ? await GatherAsync(by, [.. gathered.Select(s => new SegmentId((ushort)s))], cancellation)
             : plan.Plan.Kind == PlanKinds.Membership ? await membership.RefreshAsync(plan, by, cancellation)
             : plan.State is PlanState.Proposed or PlanState.Stale or PlanState.Expired or PlanState.Rejected or PlanState.Failed or PlanState.Halted
@@ -144,7 +144,9 @@ internal sealed class PlanDesk(
     public Task<Outcome> ForMemberAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation) => membership.MakeAsync(node, replicas, by, cancellation);
 
     /// <inheritdoc/>
-    public async Task<Outcome> UndoAsync(string id, Actor by, CancellationToken cancellation)
+    public Task<Outcome> UndoAsync(string id, Actor by, CancellationToken cancellation) => RevertAsync(id, null, by, cancellation);
+
+    private async Task<Outcome> RevertAsync(string id, Shared.Plans.Plan? earlier, Actor by, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
         if (plan is not null && settings.Now.Values.Constraints.Any(rule => rule.Enabled && rule.Name == MovePins.NameOf(plan.Id)))
@@ -153,7 +155,7 @@ internal sealed class PlanDesk(
                 "pinned", $"What plan {plan.Id[..4]} moved is pinned. Unpin it first, which removes the constraint “{MovePins.NameOf(plan.Id)}”.", plan.Id);
         }
 
-        return plan is null ? refusal! : await membership.UndoAsync(plan, by, cancellation);
+        return plan is null ? refusal! : await membership.UndoAsync(plan, by, cancellation, earlier);
     }
 
     /// <inheritdoc/>

@@ -23,9 +23,10 @@ internal static class PlanWaits
             return ForNode(plan, fleet) ?? new(PlanWaitKind.Approval, "the plan needs approval");
         }
 
+        var gate = new StartGate(fleet, settings, now, plan.Mandate);
         if (plan.State != PlanState.Running && plan.StartAt is { } start && start > now)
         {
-            return PlanWait.ForStart("the plan", start);
+            return WithObjection(gate.Calendar.WaitFor(start), plan, gate);
         }
 
         if (!fleet.Nodes.Any(node => node.IsServing))
@@ -33,9 +34,10 @@ internal static class PlanWaits
             return new(PlanWaitKind.ClusterUnreachable, "no node of the cluster responds");
         }
 
-        if (Of(new StartGate(fleet, settings, now, plan.Mandate).ForPlan) is { } closed)
+        if (Of(gate.ForPlan) is { } closed)
         {
-            return closed.Kind == PlanWaitKind.RebalancingPaused ? closed : closed.WithInFlight(plan.InFlight(fleet));
+            return closed.Kind == PlanWaitKind.RebalancingPaused ? closed
+                : WithObjection(closed.WithInFlight(plan.InFlight(fleet)), plan, gate);
         }
 
         return plan.Findings.Wait is { IsOfGate: false } recorded ? recorded : InMigrations(plan, fleet) ?? InReplicaChanges(plan, fleet);
@@ -65,6 +67,14 @@ internal static class PlanWaits
     public static PlanWait? ForNode(StoredPlan plan, FleetState fleet) =>
         Awaited(plan, fleet).FirstOrDefault() is { } lost ? new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down") : null;
 
+    // The constraint may be gone by the start, so the plan keeps waiting.
+    private static PlanWait WithObjection(PlanWait wait, StoredPlan plan, StartGate gate)
+    {
+        var unstarted = plan.State == PlanState.Running ? [] : plan.Moves;
+        var forbidden = unstarted.Select(row => gate.ForAction(row.Number)).OfType<GateVerdict.Forbidden>().FirstOrDefault();
+        return forbidden is null ? wait : wait with { Detail = $"{wait.Detail}; it will become stale then, because {forbidden.Why}" };
+    }
+
     private static PlanWait? InMigrations(StoredPlan plan, FleetState fleet)
     {
         var open = plan.MigrationsIn(fleet);
@@ -75,7 +85,8 @@ internal static class PlanWaits
 
     private static PlanWait? Of(MigrationStatus migration) => migration switch
     {
-        { Paused: true } => new(PlanWaitKind.MigrationPaused, $"migration {migration.Id} is paused; resume or cancel it"),
+        { Paused: true, Phase: not (MigrationPhase.Aborting or MigrationPhase.Aborted) } =>
+            new(PlanWaitKind.MigrationPaused, $"migration {migration.Id} is paused; resume or cancel it"),
         { WaitingFor: { } cause, IsHeld: false } => new(PlanWaitKind.MigrationBlocked, cause),
         { Phase: not MigrationPhase.Preparing } => null,
         { NotBeforeUnixMs: > 0 } => new(PlanWaitKind.RetryDelay, $"move {migration.MoveNumber} waits for attempt {migration.Attempt}"),

@@ -46,7 +46,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanningInputs inputs
         }
 
         var at = clock.GetUtcNow();
-        effects.Add(WindowCalendar.Open(values.Windows, WindowKind.Freeze, at) is { } freeze ? $"Freeze window {freeze.Rule.Name} is active {freeze.Lasts}."
+        effects.Add(WindowCalendar.Freeze(values.Windows, at) is { } freeze ? $"Freeze window {freeze.Rule.Name} is active {freeze.Lasts}."
             : WindowCalendar.WhyClosed(values.Windows) is { } closed ? $"{Show.Sentence(closed)}."
             : WindowCalendar.Next(values.Windows, at) is { } next ? $"The next window is {next.Span.Rule.Name}, from {next.Start:u} to {next.Span.End:u}."
             : values.Windows.Any(w => w.Enabled && w.Kind == WindowKind.Maintenance) ? "Every upcoming maintenance window is blocked by a freeze window."
@@ -99,7 +99,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanningInputs inputs
     private async Task<PolicyDryRun> DryRunAsync(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, int days, CancellationToken cancellation)
     {
         var since = clock.GetUtcNow().AddDays(-days);
-        var past = (await plans.ListAsync(cancellation)).Where(p => p.Plan.MadeAt >= since && p.State != PlanState.NothingToDo && p.Plan.Kind != SteeringPlanner.Kind).ToList();
+        var past = (await plans.ListAsync(cancellation)).Where(p => p.Plan.MadeAt >= since && p.State != PlanState.NothingToDo && p.Plan.Kind != SteeringPlanner.Kind && p.Reverts is null).ToList();
         var (verdicts, approved) = (new List<(string Id, AutoApplyVerdict Verdict)>(), new List<StoredPlan>());
         foreach (var plan in Enumerable.Reverse(past))
         {

@@ -47,7 +47,11 @@ internal sealed record StoredPlan(
     public string? ApprovedByPolicy => PolicyOf(Approval?.By);
 
     /// <summary>What the gate judges. The resize that it may be a part of is taken to stand; <see cref="PlanGates"/> reads that.</summary>
-    public Mandate Mandate => new(Plan, State, StartAt, Terms, Facts) { Resize = Findings.PartOf is null ? null : Mandate.Direct() };
+    public Mandate Mandate => new(Plan, State, StartAt, Terms, Facts)
+    {
+        Resize = Findings.PartOf is null ? null : Mandate.Direct(),
+        Outcomes = Moves.Where(row => row.Outcome is not null).ToDictionary(row => row.Number, row => row.Outcome!),
+    };
 
     /// <summary>Earlier versions stored only who approved.</summary>
     public ApprovalTerms Terms => Findings.Terms ?? new ApprovalTerms

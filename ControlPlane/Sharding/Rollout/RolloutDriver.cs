@@ -402,6 +402,13 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        // Whoever sees the plan end must also see its pin.
+        if (ended.Findings.IsPinPending)
+        {
+            await new MovePins(plans, settings).PinAsync(ended, clock.GetUtcNow(), cancellation);
+            ended = (await plans.FindAsync(plan.Id, cancellation))!;
+        }
+
         var bad = ended.Moves.Where(ended.HasFailed).ToList();
         var spared = ended.Moves.Where(m => m.Outcome != MoveOutcome.Done).Except(bad).ToList();
         var why = bad.Count > 0 && WhyCancelled(ended, bad[0]) is { } words ? $": {words}" : "";

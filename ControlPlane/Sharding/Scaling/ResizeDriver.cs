@@ -41,8 +41,7 @@ internal sealed partial class ResizeDriver(
             return await plans.ChangeAsync(plan, PlanState.Failed, clock.GetUtcNow(), By, failure, null, cancellation);
         }
 
-        // Servers that have left the cluster answer CLUSTERDOWN until they are stopped, and an owner cannot be paused.
-        if (!MayStep(plan) && resize.Step is not (ResizeStep.Stopping or ResizeStep.Watching))
+        if (!MayStep(plan) && !MustFinish(resize))
         {
             var isMarked = double.IsNaN(resize.StartSeconds) && realTime.GetUtcNow() - resize.Since < TimeSpan.FromSeconds(5);
             await (isMarked ? Task.CompletedTask : journal.SaveAsync(
@@ -67,6 +66,20 @@ internal sealed partial class ResizeDriver(
         }
 
         return waitsFor is null;
+    }
+
+    // Servers that have left the cluster answer CLUSTERDOWN until they are stopped, and an owner cannot be paused.
+    private bool MustFinish(Resize resize)
+    {
+        var cluster = fleet.State;
+        if (resize.Step != ResizeStep.Removing || cluster.AnsweredAt is null)
+        {
+            return resize.Step is ResizeStep.Stopping or ResizeStep.Watching;
+        }
+
+        // A failed scale-out can have servers that never joined, so a missing one does not show that its removal has begun.
+        var gone = resize.Servers.Count(server => cluster.Find(server.Node) is null);
+        return resize.Request is null ? gone > 0 : gone == resize.Servers.Count;
     }
 
     // After its plan has ended, a resize only cleans up, which needs no approval.

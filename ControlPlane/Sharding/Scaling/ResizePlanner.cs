@@ -36,7 +36,14 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningIn
             return null;
         }
 
-        var input = known with { Scores = board, Past = [], Excluded = new HashSet<Shared.Cluster.NodeId>() };
+        // A fill or a drain may take the segments that waiting plans have reserved.
+        var input = known with
+        {
+            Scores = board,
+            Past = [],
+            Excluded = new HashSet<Shared.Cluster.NodeId>(),
+            Constraints = inputs.ConstraintsOf(null),
+        };
         return await ComputeThreads.RunAsync(() => Plan(cluster with { State = state }, input, inForce.Planning, reason), cancellation);
     }
 

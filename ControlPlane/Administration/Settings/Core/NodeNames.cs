@@ -47,7 +47,8 @@ internal static class NodeNames
     public static string In(string text, FleetState cluster) =>
         cluster.Nodes.Aggregate(text, (named, node) => named.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));
 
-    private static IEnumerable<string> OtherNamesOf(FleetNode node) => [.. node.Aliases, IdOf(node), node.Id.ToString()];
+    private static IEnumerable<string> OtherNamesOf(FleetNode node) =>
+        [.. node.Aliases, node.Member.Addresses.Endpoint(node.Member.Addresses.ClientPort), IdOf(node), node.Id.ToString()];
 
     private static string Listed(IEnumerable<string> names)
     {

@@ -10,8 +10,11 @@ internal sealed record WindowSpan(WindowRule Rule, DateTimeOffset Start, DateTim
     /// <summary>Why the times of this freeze are unknown, so that it counts as open; null if they are known.</summary>
     public string? Unknown { get; init; }
 
-    /// <summary>"until 2026-03-02 18:00:00Z", or "while this host lacks …".</summary>
-    public string Lasts => Unknown is null ? $"until {End:u}" : $"while {Unknown}";
+    /// <summary>Whether freezes follow each other for as far as the calendar looks ahead.</summary>
+    public bool IsEndless { get; init; }
+
+    /// <summary>"until 2026-03-02 18:00:00Z", "without an end", or "while this host lacks …".</summary>
+    public string Lasts => Unknown is not null ? $"while {Unknown}" : IsEndless ? "without an end" : $"until {End:u}";
 }
 
 /// <summary>
@@ -27,6 +30,18 @@ internal static class WindowCalendar
     /// <summary>The open window of a kind that ends last; null when none is open. Only enabled ones count.</summary>
     public static WindowSpan? Open(IReadOnlyList<WindowRule> rules, WindowKind kind, DateTimeOffset now) => rules
         .Where(r => r.Enabled && r.Kind == kind).Select(r => Open(r, now)).Where(s => s is not null).MaxBy(s => s!.End);
+
+    /// <summary>The open freeze, extended by those that follow it without a gap; null if none is open.</summary>
+    public static WindowSpan? Freeze(IReadOnlyList<WindowRule> rules, DateTimeOffset now)
+    {
+        if (Open(rules, WindowKind.Freeze, now) is not { } freeze)
+        {
+            return null;
+        }
+
+        var end = AfterFreeze(rules, now);
+        return freeze with { End = end, IsEndless = end >= now.AddDays(HorizonDays) };
+    }
 
     /// <summary>The occurrence of one rule that covers a moment; null outside.</summary>
     public static WindowSpan? Open(WindowRule rule, DateTimeOffset now)
@@ -54,7 +69,7 @@ internal static class WindowCalendar
     /// <returns>The span with its first moment that is not before <paramref name="from"/> and not frozen.</returns>
     public static (WindowSpan Span, DateTimeOffset Start)? Next(IReadOnlyList<WindowRule> rules, DateTimeOffset from) => rules
         .Where(r => r.Enabled && r.Kind == WindowKind.Maintenance)
-        .SelectMany(r => Occurrences(r, from).Select(s => (Span: s, Start: AfterFreeze(rules, s.Start > from ? s.Start : from))).Where(p => p.Start < p.Span.End).Take(1))
+        .SelectMany(r => Unfrozen(rules, r, from).Take(1))
         .OrderBy(p => p.Start).Select(p => ((WindowSpan, DateTimeOffset)?)p).FirstOrDefault();
 
     /// <summary>The maintenance window for whose beginning a moment was chosen: its start, or the end of the freeze that covers that; null: it is no window's.</summary>
@@ -65,7 +80,8 @@ internal static class WindowCalendar
     /// <summary>The first moment at or after <paramref name="from"/> that no freeze covers.</summary>
     public static DateTimeOffset AfterFreeze(IReadOnlyList<WindowRule> rules, DateTimeOffset from)
     {
-        for (var turn = 0; turn < HorizonDays && Open(rules, WindowKind.Freeze, from) is { } frozen; turn++)
+        var horizon = from.AddDays(HorizonDays);
+        while (from < horizon && Open(rules, WindowKind.Freeze, from) is { } frozen)
         {
             from = frozen.End;
             if (frozen.Unknown is not null)
@@ -98,6 +114,20 @@ internal static class WindowCalendar
 
     /// <summary>The zone of a name; null where there is none.</summary>
     public static TimeZoneInfo? Zone(string name) => TimeZones.TryFind(name, out var zone) ? zone : null;
+
+    // A long freeze is walked once, not once for each occurrence that it covers.
+    private static IEnumerable<(WindowSpan Span, DateTimeOffset Start)> Unfrozen(IReadOnlyList<WindowRule> rules, WindowRule rule, DateTimeOffset from)
+    {
+        var free = from;
+        foreach (var span in Occurrences(rule, from))
+        {
+            free = span.End > free ? AfterFreeze(rules, span.Start > free ? span.Start : free) : free;
+            if (free < span.End)
+            {
+                yield return (span, free);
+            }
+        }
+    }
 
     private static DateOnly Today(WindowRule rule, DateTimeOffset now) =>
         DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, Zone(rule.TimeZone) ?? TimeZoneInfo.Utc).DateTime);

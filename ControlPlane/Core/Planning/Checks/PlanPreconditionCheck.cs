@@ -132,7 +132,9 @@ internal static class PlanPreconditionCheck
 
     /// <summary>Which constraints are against an action of a plan, in words; empty where none is. What an operator forbids after a plan was made holds for that plan too, also while it runs.</summary>
     /// <param name="number">Of the move, the transfer or the replacement.</param>
-    public static IReadOnlyList<string> Forbidden(Plan plan, int number, ShardMap map, PlanConstraints forbidden)
+    /// <param name="abandoned">Moves of the plan that will not happen, by number. Their segments stay where they are.</param>
+    public static IReadOnlyList<string> Forbidden(
+        Plan plan, int number, ShardMap map, PlanConstraints forbidden, IReadOnlySet<int>? abandoned = null)
     {
         if (number > plan.Moves.Length)
         {
@@ -155,7 +157,8 @@ internal static class PlanPreconditionCheck
             }
         }
 
-        ShardId? Then(SegmentId other) => plan.Moves.FirstOrDefault(m => m.Segment == other)?.To ?? (other.Value < map.SegmentCount ? map.OwnerOf(other) : null);
+        var going = plan.Moves.Where(m => abandoned?.Contains(m.Number) != true);
+        ShardId? Then(SegmentId other) => going.FirstOrDefault(m => m.Segment == other)?.To ?? (other.Value < map.SegmentCount ? map.OwnerOf(other) : null);
         if (forbidden.WhyApart(move.Segment, other => Then(other) == move.To) is { } apart)
         {
             failures.Add($"segment {move.Segment} cannot move to {move.To}: {apart}");
@@ -164,7 +167,7 @@ internal static class PlanPreconditionCheck
         foreach (var constraint in forbidden.All.Where(c => c.Kind == ConstraintKind.Together && c.Segments.Contains(move.Segment)))
         {
             // Who stays behind; one that the plan takes along may have gone already.
-            foreach (var other in constraint.Segments.Order().Where(o => o != move.Segment && o.Value < map.SegmentCount && map.OwnerOf(o) == move.From && !plan.Moves.Any(m => m.Segment == o && m.To == move.To)).Take(1))
+            foreach (var other in constraint.Segments.Order().Where(o => o != move.Segment && o.Value < map.SegmentCount && map.OwnerOf(o) == move.From && !going.Any(m => m.Segment == o && m.To == move.To)).Take(1))
             {
                 failures.Add($"segment {move.Segment} cannot leave {move.From} alone: the constraint “{constraint.Name}” keeps it together with segment {other}");
             }

@@ -39,8 +39,8 @@ public sealed partial class PlanPage
     private string? StartProblem => isStartHalf ? "Enter a date and a time."
         : StartTime <= Queries.Summary().Now ? "That time has passed."
         : StartLimit.Problem(StartTime, Queries.Summary().Now, "That time") is { } tooFar ? tooFar
-        : WindowCalendar.Open(Settings.Current().Values.Windows, WindowKind.Freeze, StartTime) is { } freeze
-            ? freeze.Unknown is not null ? $"Freeze window {freeze.Rule.Name} applies {freeze.Lasts}." : $"Freeze window {freeze.Rule.Name} applies until {Zone.When(freeze.End, Queries.Summary().Now)}."
+        : WindowCalendar.Freeze(Settings.Current().Values.Windows, StartTime) is { } freeze
+            ? freeze.IsEndless ? $"Freeze window {freeze.Rule.Name} applies {freeze.Lasts}." : $"Freeze window {freeze.Rule.Name} applies until {Zone.When(freeze.End, Queries.Summary().Now)}."
         : null;
 
     /// <summary>What speaks against a start that is possible; null: nothing.</summary>

@@ -109,7 +109,9 @@ public sealed partial class PlanPage
     // The charts reach further than a plan's figures, and may show a later peak.
     private string Period => plan?.Summary.PlannedUntil is { } end ? $"until {Zone.When(end, Queries.Summary().Now)}" : "";
 
-    private PlanHotSpot? HotSpot => plan?.Summary.HotSpots is [var first, ..] spots ? spots.FirstOrDefault(h => h.Name == pickedHotSpot) ?? first : null;
+    private PlanHotSpot? HotSpot => plan?.Summary.HotSpots is [var first, ..] spots ? spots.FirstOrDefault(h => h.Name == pickedHotSpot) ?? MissedHotSpot ?? first : null;
+
+    private PlanHotSpot? MissedHotSpot => plan!.Summary.LateFor is null ? null : plan.Summary.HotSpots.Take(MostHotSpots).FirstOrDefault(h => h.Remains);
 
     private List<PlanMove> ShownMoves => [.. plan!.Moves.Where(m => NodeFilter is null || NameOf(m.FromNode) == NodeFilter || NameOf(m.ToNode) == NodeFilter).OrderBy(m => m.Move.Number)];
 

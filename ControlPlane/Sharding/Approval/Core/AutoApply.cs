@@ -70,7 +70,7 @@ internal static class AutoApply
             return new AutoApplyVerdict(false, "automatic approval is off");
         }
 
-        if (WindowCalendar.Open(settings.Windows, WindowKind.Freeze, now) is { } freeze)
+        if (WindowCalendar.Freeze(settings.Windows, now) is { } freeze)
         {
             return new AutoApplyVerdict(false, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}");
         }

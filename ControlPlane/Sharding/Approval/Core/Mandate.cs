@@ -10,6 +10,9 @@ internal sealed record Mandate(Plan Plan, PlanState State, DateTimeOffset? Start
     /// <summary>The resize whose approval covers this plan; null for other plans.</summary>
     public Mandate? Resize { get; init; }
 
+    /// <summary>The outcomes of the actions that have ended, by number.</summary>
+    public IReadOnlyDictionary<int, string> Outcomes { get; init; } = new Dictionary<int, string>();
+
     /// <summary>Work that needs no approval: an operator's direct request, or the cleanup after a resize.</summary>
     public static Mandate Direct(
         Move? move = null, LeaderTransfer? transfer = null, ReplicaReplacement? replacement = null, PlanResize? resize = null) => new(

@@ -54,9 +54,12 @@ internal sealed class StartCalendar
     /// <summary>Null if a move may start now.</summary>
     public PlanWait? WhyClosed(DateTimeOffset now)
     {
-        if (WindowCalendar.Open(rules, WindowKind.Freeze, now) is { } freeze)
+        if (WindowCalendar.Freeze(rules, now) is { } freeze)
         {
-            return new(PlanWaitKind.FreezeWindow, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}") { Until = Opens(now) };
+            var next = Opens(now);
+            var later = next > freeze.End ? $", and the plan's next window opens at {next:u}" : "";
+            later = next is null && needsWindow && !freeze.IsEndless ? ", and no window for the plan is ahead" : later;
+            return new(PlanWaitKind.FreezeWindow, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}{later}") { Until = next };
         }
 
         if (!needsWindow || WindowCalendar.Open(rules, WindowKind.Maintenance, now) is not null)
@@ -64,16 +67,21 @@ internal sealed class StartCalendar
             return null;
         }
 
-        if (WindowCalendar.Next(rules, now) is var (next, opens))
+        if (WindowCalendar.Next(rules, now) is var (window, opens))
         {
             var whose = only is null ? "" : " of the approving policy";
-            var detail = $"maintenance window {next.Rule.Name}{whose} is closed until {opens:u}";
+            var detail = $"maintenance window {window.Rule.Name}{whose} is closed until {opens:u}";
             return new(PlanWaitKind.MaintenanceWindow, detail) { Until = opens };
         }
 
         var never = only is null ? "no maintenance window is ahead" : $"maintenance window {only} of the approving policy never opens";
         return new(PlanWaitKind.MaintenanceWindow, WindowCalendar.WhyClosed(rules) ?? $"{never}. Change the windows, or end the plan");
     }
+
+    /// <summary>The wait for a start time, which a freeze or a changed window may have made impossible.</summary>
+    public PlanWait WaitFor(DateTimeOffset start) => WhyClosed(start) is { } closed
+        ? closed with { Detail = $"the plan is due at {start:u}, but then {closed.Detail}" }
+        : PlanWait.ForStart("the plan", start);
 
     // Without a window's zone, it is unknown whether the plan was scheduled for that window.
     private static bool MayBeForWindow(IReadOnlyList<WindowRule> windows, DateTimeOffset? start) =>

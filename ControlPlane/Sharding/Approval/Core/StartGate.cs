@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -15,7 +14,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, DateTimeOffset now, Mandate mandate)
 {
     private readonly SettingsValues settings = inForce.Values;
-    private PlanConstraints? constraints;
+    private Dictionary<int, string>? forbidden;
 
     public StartCalendar Calendar { get; } = new(inForce.Values, mandate);
 
@@ -48,7 +47,7 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
 
         if (mandate.State != PlanState.Running && mandate.StartAt is { } start && start > now)
         {
-            return new GateVerdict.Hold(PlanWait.ForStart("the plan", start));
+            return new GateVerdict.Hold(Calendar.WaitFor(start));
         }
 
         if (now > ExpiresAt)
@@ -131,8 +130,7 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
             return null;
         }
 
-        constraints ??= new PlanConstraints(ConstraintRules.For(settings.Constraints, cluster));
-        var reasons = PlanPreconditionCheck.Forbidden(mandate.Plan, number, cluster.Map, constraints);
-        return reasons.Count > 0 ? NodeNames.In(string.Join("; ", reasons), cluster) : null;
+        forbidden ??= ForbiddenActions.Of(mandate, cluster, new PlanConstraints(ConstraintRules.For(settings.Constraints, cluster)));
+        return forbidden.GetValueOrDefault(number);
     }
 }

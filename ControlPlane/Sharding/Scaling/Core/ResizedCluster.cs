@@ -39,10 +39,12 @@ internal sealed record ResizedCluster(FleetState State, IReadOnlyList<NodeId> No
     }
 
     /// <summary>With the shards that some servers lead marked for removal.</summary>
-    public static ResizedCluster Shrunk(FleetState state, IEnumerable<NodeId> servers)
+    public static ResizedCluster Shrunk(FleetState state, IReadOnlyList<NodeId> servers)
     {
         var shards = state.Map.Shards.Where(shard => servers.Contains(shard.PreferredLeader)).ToList();
-        NodeId[] leaders = [.. shards.Select(shard => shard.PreferredLeader).Distinct()];
+
+        // Our own nodes may lead nothing, and then leave without a move.
+        NodeId[] leaders = [.. shards.Count == 0 ? servers : shards.Select(shard => shard.PreferredLeader).Distinct()];
         return new ResizedCluster(state with { Draining = leaders, Retiring = [.. shards.Select(shard => shard.Id)] }, leaders);
     }
 }

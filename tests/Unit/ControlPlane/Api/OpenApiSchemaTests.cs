@@ -77,6 +77,17 @@ public sealed class OpenApiSchemaTests(ApiServer server) : IClassFixture<ApiServ
         }
     }
 
+    [Theory]
+    [InlineData("constraints", """{"name":"a","kind":"Pin","segments":[1]}""", true)]
+    [InlineData("constraints", """{"name":"a","kind":"Pin","segments":[1],"enabled":false}""", false)]
+    [InlineData("windows", """{"name":"a","kind":"Freeze","from":"01:00","to":"02:00","timeZone":"UTC"}""", true)]
+    public async Task A_window_or_constraint_applies_unless_it_is_disabled(string list, string rule, bool isEnabled)
+    {
+        var answer = await server.SendAsync("PUT", "/api/v1/settings", Roles.Administrator, $$"""{"{{list}}":[{{rule}}]}""");
+
+        Assert.Equal(isEnabled, answer.Body.GetProperty("values").GetProperty(list)[0].GetProperty("enabled").GetBoolean());
+    }
+
     [Fact]
     public void A_type_with_its_own_converter_is_not_described_by_its_properties()
     {

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Api.Configuration;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
@@ -32,6 +33,15 @@ public sealed class ConstraintIdentityTests : IDisposable
     private ConfigApplier Applier => ConfigApplierTests.DeskOf(world, new WebhookVault(new EphemeralDataProtectionProvider()));
 
     public void Dispose() => world.Dispose();
+
+    [Fact]
+    public void One_of_our_nodes_can_be_named_by_its_client_address()
+    {
+        var node = Reports.State().Nodes[0];
+        node = node with { Member = node.Member with { Addresses = new NodeAddresses("10.0.0.7", 7001, 7101, 7201, 7301) } };
+
+        Assert.Equal([node], NodeNames.Match("10.0.0.7:7001", Reports.State() with { Nodes = [node] }));
+    }
 
     [Theory]
     [InlineData(Old)]

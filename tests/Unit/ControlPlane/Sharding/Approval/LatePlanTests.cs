@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.ControlPlane.Load.Intake;

@@ -158,7 +158,6 @@ public sealed class ManualPlanTests : HotShardCase
         Assert.Empty(World.Settings.Now.Values.Constraints);
 
         await RunAsync(part);
-        await World.Job().PollAsync(default);
         Assert.Equal([2], Assert.Single(World.Settings.Now.Values.Constraints).Segments);
         Assert.Equal("pinned", (await World.Desk.UndoAsync(part.Id, "ann", default)).Code);
 

@@ -40,6 +40,22 @@ public sealed class MembershipPlansTests : IDisposable
     }
 
     [Fact]
+    public async Task An_automatic_fill_waits_for_an_open_plan_that_it_would_replace()
+    {
+        await world.Membership.LookAsync(default);
+        var fill = Assert.Single(await world.Plans.ListAsync(default)).Plan;
+        var other = await world.ProposeAsync(new Plan(fill.Kind, fill.MadeAt, fill.Epoch, "another fill", [fill.Moves[0] with { To = S(12) }], fill.Preconditions));
+
+        world.Real.Advance(TimeSpan.FromMinutes(1));
+        await world.Membership.LookAsync(default);
+        Assert.Equal(PlanState.Proposed, (await world.FindAsync(other.Plan)).State);
+
+        await world.Desk.RejectAsync(other.Id, null, "ann", "no", default);
+        await world.Membership.LookAsync(default);
+        Assert.Equal(fill.Moves.Length, Assert.Single(await world.Plans.InAsync([PlanState.Proposed], default)).Plan.Moves.Length);
+    }
+
+    [Fact]
     public async Task What_constraints_forbid_is_left_out_and_the_rest_can_be_approved()
     {
         await world.Membership.LookAsync(default);

@@ -163,6 +163,58 @@ public sealed class StartGateTests
             Enumerable.Range(1, 3).Select(number => Gate(Noon, ByAnn).ForAction(number).Reason));
     }
 
+    [Fact]
+    public void A_plan_whose_window_was_moved_does_not_claim_its_old_start()
+    {
+        settings = settings with { Windows = [Window("day", 13, 17)] };
+
+        var gate = Gate(Noon.AddHours(-3), ByAnn with { IsForWindow = true }, PlanState.Scheduled);
+
+        Assert.Equal((PlanWaitKind.MaintenanceWindow, Noon.AddHours(1)), WaitOf(gate));
+    }
+
+    [Fact]
+    public void Overlapping_freezes_name_the_end_of_the_last()
+    {
+        WindowRule[] spans = [Window("sale", 11, 13), Window("audit", 13, 15)];
+        settings = settings with { Windows = [.. spans.Select(span => span with { Kind = WindowKind.Freeze })] };
+
+        Assert.EndsWith("until 2027-03-01 15:00:00Z", Gate(Noon, ByAnn).ForPlan.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Freezes_that_cover_every_day_leave_no_start()
+    {
+        WindowRule[] halves = [Window("am", 0, 12), Window("pm", 12, 0)];
+        settings = settings with { Windows = [Window("night", 22, 2), .. halves.Select(half => half with { Kind = WindowKind.Freeze })] };
+
+        var gate = Gate(Noon, ByAnn with { IsForWindow = true });
+
+        Assert.Equal((PlanWaitKind.FreezeWindow, null), WaitOf(gate));
+        Assert.Equal("freeze window pm applies without an end", gate.ForPlan.Reason);
+    }
+
+    [Fact]
+    public void A_pinned_segment_holds_back_those_that_are_tied_to_it()
+    {
+        settings = settings with { Constraints = [new("billing", ConstraintKind.Pin, true, [6], []), Together(2, 4), Together(4, 6)] };
+
+        Assert.All([1, 2, 3], number => Assert.IsType<GateVerdict.Forbidden>(Gate(Noon, ByAnn).ForAction(number)));
+    }
+
+    [Theory]
+    [InlineData(MoveOutcome.Cancelled, typeof(GateVerdict.Forbidden))]
+    [InlineData(MoveOutcome.Dropped, typeof(GateVerdict.Forbidden))]
+    [InlineData(MoveOutcome.Done, typeof(GateVerdict.Open))]
+    public void A_segment_does_not_leave_a_partner_whose_move_was_abandoned(string outcome, Type expected)
+    {
+        settings = settings with { Constraints = [Together(2, 4)] };
+
+        var plan = MandateOf(ByAnn, PlanState.Running) with { Outcomes = new Dictionary<int, string> { [1] = outcome } };
+
+        Assert.IsType(expected, new StartGate(cluster, InForce, Noon, plan).ForAction(2));
+    }
+
     [Theory]
     [InlineData(PlanState.Running, true, typeof(GateVerdict.Open))]
     [InlineData(PlanState.Running, false, typeof(GateVerdict.Lapsed))]
@@ -184,6 +236,9 @@ public sealed class StartGateTests
         Assert.Equal((PlanWaitKind.AdviceOnly, null), WaitOf(new StartGate(cluster, restarted, Noon, plan with { Resize = plan })));
         Assert.IsType<GateVerdict.Open>(new StartGate(cluster, restarted, Noon, plan).ForPlan);
     }
+
+    private static ConstraintRule Together(int one, int other) =>
+        new($"{one} and {other}", ConstraintKind.Together, true, [one, other], []);
 
     private static WindowRule Window(string name, int from, int to) =>
         new(name, WindowKind.Maintenance, true, [], new TimeOnly(from, 0), new TimeOnly(to, 0), "UTC");

@@ -150,6 +150,33 @@ public sealed class RolloutGateTests : RolloutCase
         Assert.Empty(await World.Plans.InAsync([PlanState.Proposed], default));
     }
 
+    [Fact]
+    public async Task A_waiting_plan_names_the_constraint_that_will_make_it_stale()
+    {
+        await World.SetAsync(v => v with { Windows = [Freeze] });
+        await ApproveAsync();
+
+        await World.SetAsync(v => v with { Constraints = [new ConstraintRule("billing", ConstraintKind.Pin, true, [4], [])] });
+
+        var wait = (await SummaryAsync(Plan)).Wait!;
+        Assert.EndsWith("stale then, because segment 4 is pinned by the constraint “billing”", wait.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Recomputing_an_edited_revert_brings_back_no_move()
+    {
+        await RunIntoRollbackWindowAsync();
+        var revert = await World.Desk.UndoAsync(Plan.Hash, "ann", default);
+        var edited = await World.Membership.EditAsync(
+            (await World.Plans.FindAsync(revert.Id!, default))!, [await FirstMoveAsync(revert)], [], [], "one is enough", "ann", default);
+
+        var recomputed = await World.Desk.RefreshAsync(edited.Id!, "ann", default);
+
+        Assert.Equal([await FirstMoveAsync(edited)], (await World.Plans.FindAsync(recomputed.Id!, default))!.Plan.Moves);
+    }
+
+    private async Task<Move> FirstMoveAsync(Outcome made) => (await World.Plans.FindAsync(made.Id!, default))!.Plan.Moves[0];
+
     private async Task<PlanSummary> SummaryAsync(Plan plan) => (await World.Desk.FindAsync(plan.Hash, default))!.Summary;
 
     private async Task RunIntoRollbackWindowAsync()

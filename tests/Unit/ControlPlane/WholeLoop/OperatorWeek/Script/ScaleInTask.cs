@@ -43,8 +43,8 @@ internal sealed class ScaleInTask(Week week, PlanActions plans, SettingsActions 
 
     private async Task PrepareAsync()
     {
-        // Open manual plans reserve segments, and so do rollback windows.
-        foreach (var plan in week.Book.All.Where(plan => plan.IsOpen && plan.Summary.State != PlanState.Running).ToList())
+        // A drain cannot take the segments of an approved plan, or those in a rollback window.
+        foreach (var plan in week.Book.All.Where(plan => plan.Summary.State is PlanState.Approved or PlanState.Scheduled).ToList())
         {
             await plans.RejectAsync(plan);
         }
@@ -90,7 +90,10 @@ internal sealed class ScaleInTask(Week week, PlanActions plans, SettingsActions 
             }
 
             var hasWindow = plan.Approval is { Policy: not null } or { Binding: WindowBinding.Bound };
-            await Random.OneOfAsync((2, FreezeAsync), (hasWindow ? 2 : 0, CloseWindowAsync), (2, PauseAsync), (2, RestartAsync));
+
+            // Few plans reach the last step with a window.
+            var closing = step == ScaleInStep.Removing ? 8 : 2;
+            await Random.OneOfAsync((2, FreezeAsync), (hasWindow ? closing : 0, CloseWindowAsync), (2, PauseAsync), (2, RestartAsync));
             await (plan.Summary.State == PlanState.Scheduled && hasWindow ? OpenWindowAsync() : Task.CompletedTask);
         }
     }
