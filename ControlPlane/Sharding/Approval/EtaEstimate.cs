@@ -60,14 +60,14 @@ internal sealed class EtaEstimate(
 
     private string? WhyUnknown(List<PlanMoveRow> unstarted)
     {
+        if (cluster.Halted && plan.State != PlanState.Proposed)
+        {
+            return $"rebalancing is paused by {cluster.HaltedBy}";
+        }
+
         if (IsHypothetical)
         {
             return null;
-        }
-
-        if (cluster.Halted)
-        {
-            return $"rebalancing is paused by {cluster.HaltedBy}";
         }
 
         if (gate.ForPlan is GateVerdict.Lapsed or GateVerdict.Expired or GateVerdict.Hold { Wait.Kind: PlanWaitKind.AdviceOnly }

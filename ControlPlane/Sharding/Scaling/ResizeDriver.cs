@@ -22,6 +22,7 @@ internal sealed partial class ResizeDriver(
     public const string By = "scaling";
 
     private string? waitsFor;
+    private bool wasHeld;
 
     private NodeNouns Nouns => NodeNouns.Of(fleet.Capabilities.HasPrimaries);
 
@@ -41,7 +42,18 @@ internal sealed partial class ResizeDriver(
             return await plans.ChangeAsync(plan, PlanState.Failed, clock.GetUtcNow(), By, failure, null, cancellation);
         }
 
-        if (!MayStep(plan) && !MustFinish(resize))
+        var isHeld = !MayStep(plan) && !MustFinish(resize);
+        var isResumed = wasHeld && !isHeld;
+        wasHeld = isHeld;
+
+        // A step's deadline does not count a hold.
+        if (isResumed)
+        {
+            resize = resize with { Since = realTime.GetUtcNow() };
+            await journal.SaveAsync(journal.Record with { Active = resize });
+        }
+
+        if (isHeld)
         {
             var isMarked = double.IsNaN(resize.StartSeconds) && realTime.GetUtcNow() - resize.Since < TimeSpan.FromSeconds(5);
             await (isMarked ? Task.CompletedTask : journal.SaveAsync(

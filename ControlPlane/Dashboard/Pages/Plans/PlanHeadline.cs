@@ -24,7 +24,8 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
         var progress = s.State == PlanState.Running || (hasRun && s.MovesDone < s.ActionCount) ? $" {PlanPhrases.Progress(s)}." : "";
 
         // The chart below follows the latest forecast. The figures of a plan that has started do not.
-        var effect = s.Overdue || s.LateFor is not null || s.State.IsEnded() || s.State == PlanState.Running ? "" : Effect(plan, zone, now, terms);
+        var effect = s.Overdue || s.LateFor is not null || s.State.IsEnded() || s.State == PlanState.Running
+            ? "" : Effect(plan, zone, now, terms);
         return new PlanHeadline(verb, string.Join(" and ", Parts(plan, primaryOf)), $"{deadline}{effect}.{progress}");
     }
 

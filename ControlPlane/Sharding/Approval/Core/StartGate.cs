@@ -23,7 +23,18 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
 
     /// <summary>The last time at which a scheduled plan may start; null for other plans.</summary>
     public DateTimeOffset? ExpiresAt =>
-        mandate is { State: PlanState.Scheduled, StartAt: { } due } ? Calendar.Opens(due)?.AddMinutes(settings.ExpireMinutes) : null;
+        mandate is { State: PlanState.Scheduled, StartAt: { } due }
+            ? Calendar.Opens(HeldUntil ?? due)?.AddMinutes(settings.ExpireMinutes)
+            : null;
+
+    // The calendar forgets a freeze that was lifted, but the plan could not start in it either.
+    private DateTimeOffset? HeldUntil => mandate.LastWait switch
+    {
+        not { Kind: PlanWaitKind.FreezeWindow or PlanWaitKind.MaintenanceWindow } => null,
+        _ when now < mandate.StartAt => null,
+        { Until: { } opening } => opening < now ? opening : now,
+        _ => Calendar.WhyClosed(now) is null ? now : null,
+    };
 
     /// <summary>Whether ShardConsole leaves a plan's moves to the operator's own tools.</summary>
     public static bool IsAdvice(FleetState cluster, Shared.Plans.Plan plan) =>

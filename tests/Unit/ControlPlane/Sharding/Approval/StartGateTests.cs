@@ -194,6 +194,17 @@ public sealed class StartGateTests
         Assert.Equal("freeze window pm applies without an end", gate.ForPlan.Reason);
     }
 
+    [Theory]
+    [InlineData(9, typeof(GateVerdict.Open))]
+    [InlineData(2, typeof(GateVerdict.Expired))]
+    public void A_plan_does_not_expire_because_its_freeze_is_lifted_early(int freezeHours, Type expected)
+    {
+        var frozen = new PlanWait(PlanWaitKind.FreezeWindow, "") { Until = Noon.AddHours(freezeHours) };
+        var plan = MandateOf(ByAnn, PlanState.Scheduled) with { LastWait = frozen };
+
+        Assert.IsType(expected, new StartGate(cluster, InForce, Noon.AddHours(5), plan).ForPlan);
+    }
+
     [Fact]
     public void A_pinned_segment_holds_back_those_that_are_tied_to_it()
     {

@@ -30,7 +30,8 @@ internal sealed class AlertCheck(Week week)
             week.Story.Fail("a late plan is credited", shown);
         }
 
-        bool IsAboutIt(NeedsYou need) => need.Kind is "threshold" or "comfort" or "plan" || need.Server == name || Mentions(need, name);
+        bool IsAboutIt(NeedsYou need) =>
+            need.Kind is "threshold" or "comfort" or "plan" or "late-plan" || need.Server == name || Mentions(need, name);
         if (!await AppearsAsync(IsAboutIt, () => AreAllLate(overload)))
         {
             week.Story.Fail("an overload before its plan requires no action", text);

@@ -174,6 +174,7 @@ internal sealed class WeekTasks(
         await week.RunUntilAsync(week.Now.AddMinutes(2));
         var outcome = await week.Plane.Bench.ForMemberAsync(node, replicas: Random.Chance(0.5), "ann", default);
         await week.RecordAsync($"request a plan for the new node: {outcome.Detail}");
+        week.Book.All.FirstOrDefault(plan => plan.Id == outcome.Id && plan.Summary.RequestedBy == "ann")?.People.Add("ann");
         await DecideAsync(Proposed);
     }
 
