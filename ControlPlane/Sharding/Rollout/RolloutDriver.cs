@@ -101,6 +101,14 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        // A shard does not come back, and a plan that waited for it would hide its overload until its start.
+        if (fleet.State is { AnsweredAt: not null, Map: { SegmentCount: > 0 } map }
+            && plan.Plan.Moves.FirstOrDefault(move => map.Find(move.To) is null) is { } lost)
+        {
+            await plans.ChangeAsync(plan, PlanState.Stale, now, By, $"shard {lost.To} is no longer in the map (epoch {map.Epoch})", null, cancellation);
+            return;
+        }
+
         if (plan.StartAt > now)
         {
             return;

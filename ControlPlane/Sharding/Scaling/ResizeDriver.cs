@@ -89,9 +89,9 @@ internal sealed partial class ResizeDriver(
             return resize.Step is ResizeStep.Stopping or ResizeStep.Watching;
         }
 
-        // A failed scale-out can have servers that never joined, so a missing one does not show that its removal has begun.
+        // A failed scale-out can have servers that never joined, so a missing one alone does not show that the removal has begun.
         var gone = resize.Servers.Count(server => cluster.Find(server.Node) is null);
-        return resize.Request is null ? gone > 0 : gone == resize.Servers.Count;
+        return gone == resize.Servers.Count || (gone > 0 && resize.Attempts > 0);
     }
 
     // After its plan has ended, a resize only cleans up, which needs no approval.

@@ -91,7 +91,7 @@ internal sealed class ServerSteps(
             cancellation);
         return progress.State == ProgressState.Done ? new(resize.Enter(ResizeStep.Stopping, Now))
             : FailureOf(progress, resize, Deadline + copying) is { } failure ? Leave(resize, failure)
-            : new(resize, progress.Reason);
+            : new(resize with { Attempts = 1 }, progress.Reason);
     }
 
     public async Task<StepResult> StopAsync(Resize resize, CancellationToken cancellation)

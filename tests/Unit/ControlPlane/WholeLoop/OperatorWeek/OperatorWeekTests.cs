@@ -26,6 +26,20 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
         Assert.True(run.Story.Violations.Count == 0, Tell(run));
     }
 
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [InlineData(441, "a freeze is lifted after a scheduled start")]
+    [InlineData(444, "the target of a scheduled plan leaves")]
+    [InlineData(455, "a freeze begins after one of three servers has left")]
+    [InlineData(464, "approved advice meets a pause")]
+    [InlineData(521, "a hold outlasts the deadline of a removal")]
+    public async Task A_rare_week_goes_as_the_operator_decided(int seed, string situation)
+    {
+        var run = await RunAsync(seed);
+
+        Assert.True(run.Story.Violations.Count == 0, $"{situation}\n{Tell(run)}");
+    }
+
     [Fact]
     [Trait("Tier", "Slow")]
     public async Task Many_weeks_go_as_the_operator_decided()
