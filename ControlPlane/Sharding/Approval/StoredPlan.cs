@@ -50,7 +50,6 @@ internal sealed record StoredPlan(
     public Mandate Mandate => new(Plan, State, StartAt, Terms, Facts)
     {
         Resize = Findings.PartOf is null ? null : Mandate.Direct(),
-        LastWait = Findings.Wait,
         Outcomes = Moves.Where(row => row.Outcome is not null).ToDictionary(row => row.Number, row => row.Outcome!),
     };
 

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
@@ -43,7 +44,22 @@ internal static class IdleRollout
             return new(PlanWaitKind.ConcurrencyLimit, "the limit of concurrent migrations is 0; raise it under Migrations");
         }
 
-        var isBusy = state.Migrations.Any(m => m.Phase.TakesPlace());
-        return isBusy ? new(PlanWaitKind.ConcurrencyLimit, "other migrations use the concurrency slots of the cluster or of a node") : null;
+        var ahead = state.Migrations.Where(m => m.Phase.TakesPlace() && !m.IsHeld).ToList();
+        if (ahead.Count == 0)
+        {
+            return null;
+        }
+
+        var causes = ahead.ConvertAll(m => WhyStuck(m, state));
+        return causes.Contains(null)
+            ? new(PlanWaitKind.ConcurrencyLimit, "other migrations use the concurrency slots of the cluster or of a node")
+            : new(PlanWaitKind.MigrationBlocked, $"the moves of another plan are ahead of it, and wait: {causes[0]}");
+    }
+
+    private static string? WhyStuck(MigrationStatus migration, FleetState state)
+    {
+        var down = new[] { migration.From, migration.To }.Select(shard => state.Find(state.LeaderOf(shard)))
+            .FirstOrDefault(node => node is { IsServing: false });
+        return down is null ? migration.WaitingFor : $"node {down.Member.Name} is down";
     }
 }

@@ -51,6 +51,17 @@ internal sealed partial class RolloutDriver
     private string? WhyOutdated(StoredPlan plan) =>
         plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the period that it was planned for has passed" : null;
 
+    /// <summary>Fixes the time from which a scheduled plan's expiry counts, so that a later change of settings does not move it.</summary>
+    private async Task RecordOpeningAsync(StoredPlan plan, StartGate gate, CancellationToken cancellation)
+    {
+        if (plan.Terms.OpenedAt is null && gate.OpensAt is { } opened && opened <= clock.GetUtcNow())
+        {
+            // A new approval in the meantime has its own terms.
+            await plans.UpdateFindingsAsync(
+                plan.Id, found => found.Terms == plan.Findings.Terms ? found with { Terms = plan.Terms with { OpenedAt = opened } } : found, null, cancellation);
+        }
+    }
+
     private async Task HoldAsync(StoredPlan plan, PlanWait? hold, CancellationToken cancellation)
     {
         if (hold is not null || plan.Held is not null)

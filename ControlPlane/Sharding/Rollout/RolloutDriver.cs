@@ -86,7 +86,8 @@ internal sealed partial class RolloutDriver(
 
     private async Task MaybeBeginAsync(StoredPlan plan, CancellationToken cancellation)
     {
-        var (now, verdict) = (clock.GetUtcNow(), (await gates.OfAsync(plan, cancellation)).ForPlan);
+        var gate = await gates.OfAsync(plan, cancellation);
+        var (now, verdict) = (clock.GetUtcNow(), gate.ForPlan);
         if (verdict is GateVerdict.Lapsed lapse)
         {
             // Leader balancing and the moves of a resize have no approval that a person could renew.
@@ -122,6 +123,7 @@ internal sealed partial class RolloutDriver(
 
         if ((PlanWaits.Of(verdict) ?? WhyNotReady(plan)) is { } held)
         {
+            await RecordOpeningAsync(plan, gate, cancellation);
             await HoldAsync(plan, held, cancellation);
             return;
         }
@@ -141,7 +143,7 @@ internal sealed partial class RolloutDriver(
     private RolloutPlaces Places(FleetState state)
     {
         var (shown, ids) = (state.Migrations.Select(m => (m.PlanHash, m.MoveNumber)).ToHashSet(), state.Migrations.Select(m => m.Id).ToHashSet());
-        var moving = state.Migrations.Where(m => m.Phase.TakesPlace() && m is { NotBeforeUnixMs: 0, Phase: not MigrationPhase.RollingBack }).Select(m => (m.From, m.To))
+        var moving = state.Migrations.Where(m => m.Phase.TakesPlace() && m is { NotBeforeUnixMs: 0, IsHeld: false, Phase: not MigrationPhase.RollingBack }).Select(m => (m.From, m.To))
             .Concat(started.Where(s => !shown.Contains((s.Plan, s.Move.Number)) && !ids.Contains(s.Migration)).Select(s => (s.Move.From, s.Move.To)));
         return RolloutPlaces.Of(moving, state, fleet.Capabilities, settings.Now.Values.MovesPerNode);
     }

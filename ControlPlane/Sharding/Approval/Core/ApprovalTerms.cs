@@ -12,6 +12,9 @@ internal sealed record ApprovalTerms
     /// <summary>The person who approved it alone; null if two people did, or a policy.</summary>
     public string? SoleApprover { get; init; }
 
+    /// <summary>When the windows first allowed a scheduled plan to start. Recorded only if it then had to wait.</summary>
+    public DateTimeOffset? OpenedAt { get; init; }
+
     /// <summary>Null if a person approved it.</summary>
     public PolicyTerms? Policy { get; init; }
 }

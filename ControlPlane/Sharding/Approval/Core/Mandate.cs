@@ -10,9 +10,6 @@ internal sealed record Mandate(Plan Plan, PlanState State, DateTimeOffset? Start
     /// <summary>The resize whose approval covers this plan; null for other plans.</summary>
     public Mandate? Resize { get; init; }
 
-    /// <summary>What the rollout last found the plan waiting for; null if nothing.</summary>
-    public PlanWait? LastWait { get; init; }
-
     /// <summary>The outcomes of the actions that have ended, by number.</summary>
     public IReadOnlyDictionary<int, string> Outcomes { get; init; } = new Dictionary<int, string>();
 

@@ -21,20 +21,24 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
     /// <summary>The verdict on the plan as a whole, and on a step of a resize.</summary>
     public GateVerdict ForPlan => field ??= Decide();
 
-    /// <summary>The last time at which a scheduled plan may start; null for other plans.</summary>
-    public DateTimeOffset? ExpiresAt =>
-        mandate is { State: PlanState.Scheduled, StartAt: { } due }
-            ? Calendar.Opens(HeldUntil ?? due)?.AddMinutes(settings.ExpireMinutes)
-            : null;
-
-    // The calendar forgets a freeze that was lifted, but the plan could not start in it either.
-    private DateTimeOffset? HeldUntil => mandate.LastWait switch
+    /// <summary>When the windows first allow a scheduled plan to start; null for other plans, and if that is not in sight.</summary>
+    public DateTimeOffset? OpensAt
     {
-        not { Kind: PlanWaitKind.FreezeWindow or PlanWaitKind.MaintenanceWindow } => null,
-        _ when now < mandate.StartAt => null,
-        { Until: { } opening } => opening < now ? opening : now,
-        _ => Calendar.WhyClosed(now) is null ? now : null,
-    };
+        get
+        {
+            if (mandate is not { State: PlanState.Scheduled, StartAt: { } due })
+            {
+                return null;
+            }
+
+            // The windows in force say nothing about the time before they were saved.
+            var saved = inForce.At > now ? now : inForce.At;
+            return mandate.Terms.OpenedAt ?? Calendar.Opens(saved > due ? saved.Value : due);
+        }
+    }
+
+    /// <summary>The last time at which a scheduled plan may start; null for other plans.</summary>
+    public DateTimeOffset? ExpiresAt => OpensAt?.AddMinutes(settings.ExpireMinutes);
 
     /// <summary>Whether ShardConsole leaves a plan's moves to the operator's own tools.</summary>
     public static bool IsAdvice(FleetState cluster, Shared.Plans.Plan plan) =>

@@ -195,14 +195,14 @@ public sealed class StartGateTests
     }
 
     [Theory]
-    [InlineData(9, typeof(GateVerdict.Open))]
-    [InlineData(2, typeof(GateVerdict.Expired))]
-    public void A_plan_does_not_expire_because_its_freeze_is_lifted_early(int freezeHours, Type expected)
+    [InlineData(false, typeof(GateVerdict.Open))]
+    [InlineData(true, typeof(GateVerdict.Expired))]
+    public void A_plan_expires_only_after_the_windows_have_allowed_it(bool wasAllowed, Type expected)
     {
-        var frozen = new PlanWait(PlanWaitKind.FreezeWindow, "") { Until = Noon.AddHours(freezeHours) };
-        var plan = MandateOf(ByAnn, PlanState.Scheduled) with { LastWait = frozen };
+        var freezeLifted = InForce with { At = Noon.AddHours(5) };
+        var plan = MandateOf(ByAnn with { OpenedAt = wasAllowed ? Noon : null }, PlanState.Scheduled);
 
-        Assert.IsType(expected, new StartGate(cluster, InForce, Noon.AddHours(5), plan).ForPlan);
+        Assert.IsType(expected, new StartGate(cluster, freezeLifted, Noon.AddHours(5), plan).ForPlan);
     }
 
     [Fact]
