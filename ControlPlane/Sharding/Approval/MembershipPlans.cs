@@ -100,8 +100,15 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
+        // A resize keeps its moves while it waits for --allow-scaling.
+        var rivals = open.Where(p => PlanSuccession.Replaces(plan, p.Plan, isSpared: false)).ToList();
+        if (rivals.Find(p => p.Findings.PartOf is not null) is { Findings.PartOf: { } resize })
+        {
+            return new Outcome("conflict", $"Resize {resize[..4]} already moves segments of {name}. Let it finish, or stop it.", resize);
+        }
+
         // Two fills that share a segment would replace each other at every look.
-        if (by == PlanJob.By && !empties && open.FirstOrDefault(p => PlanSuccession.Replaces(plan, p.Plan, isSpared: false)) is { } first)
+        if (by == PlanJob.By && !empties && rivals is [var first, ..])
         {
             return new Outcome("conflict", $"The fill of {name} waits for plan {first.Id[..4]}.", first.Id);
         }
@@ -161,23 +168,8 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation, Plan? earlier = null)
     {
         var state = fleet.State;
-
-        // A move that was rolled back may have been restored since.
-        var ended = done.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome) || m.Outcome == MoveOutcome.RolledBack).Select(m => m.Number).ToHashSet();
-        var back = done.Plan.Moves.Where(m => ended.Contains(m.Number) && state.Map.OwnerOf(m.Segment) == m.To && state.Map.Find(m.From) is not null)
-            .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved this segment from {m.From}.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
-        var replicas = replacements.Back(state, done);
-        var leaders = done.Plan.Transfers
-            .Where(t => ended.Contains(t.Number) && state.Map.Find(t.Shard) is { } shard && shard.PreferredLeader == t.To && shard.Replicas.Contains(t.From)
-                && state.Find(t.From) is { IsServing: true } && !state.Draining.Contains(t.From))
-            .Select(t => new LeaderTransfer(0, t.Shard, t.To, t.From, t.PeakMillicores, $"Plan {done.Id[..4]} transferred this shard's leadership.")).ToList();
-        if (earlier is not null)
-        {
-            back = [.. back.IntersectBy(earlier.Moves.Select(m => m.Segment), m => m.Segment)];
-            leaders = [.. leaders.IntersectBy(earlier.Transfers.Select(t => t.Shard), t => t.Shard)];
-            replicas = [.. replicas.IntersectBy(earlier.Replacements.Select(r => (r.Shard, r.From)), r => (r.Shard, r.From))];
-        }
-
+        var all = RevertActions.Of(done, state, replacements.Back(state, done));
+        var (back, leaders, replicas) = earlier is null ? all : all.Within(earlier);
         if (done.State is not (PlanState.Done or PlanState.Failed or PlanState.Halted))
         {
             return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}; only a plan that has run can be reverted.", done.Id);

@@ -64,7 +64,7 @@ internal sealed class ScaleInTask(Week week, PlanActions plans, SettingsActions 
     private async Task<KnownPlan?> ProposeAsync()
     {
         // A scale-in for spare capacity would need a day of history. One to a lowered maximum needs none.
-        await settings.SetScaleInAsync(isOn: true, Primaries - 1);
+        await settings.SetScaleInAsync(isOn: true, Math.Max(FewestPrimaries, Primaries - 1));
         await week.ForecastAsync();
         await week.TickAsync();
         await week.Plane.ProposeResizeAsync();
