@@ -182,7 +182,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
 
         if (back.Count + leaders.Count + replicas.Count == 0)
         {
-            return new Outcome("conflict", $"Plan {done.Id[..4]} has nothing to revert: it moved nothing, what it moved has moved again, or the former nodes are down.", done.Id);
+            return new Outcome("conflict", $"Plan {done.Id[..4]} has nothing to revert: it moved nothing, what it moved has moved again, or the former nodes are down or being removed.", done.Id);
         }
 
         var plan = PlanOf(state, back, $"Reverts plan {done.Id[..4]}", replicas, transfers: leaders);

@@ -18,6 +18,7 @@ internal sealed record RevertActions(
         var moves =
             from move in plan.Plan.Moves
             where done.Contains(move.Number) && cluster.Map.OwnerOf(move.Segment) == move.To && cluster.Map.Find(move.From) is not null
+                && !cluster.Retiring.Contains(move.From)
             orderby move.To, move.From, move.Segment
             select new RingMove(move.Segment, move.To, move.From, $"Plan {name} moved this segment from {move.From}.");
         var transfers =

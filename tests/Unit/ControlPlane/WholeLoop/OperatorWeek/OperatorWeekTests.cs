@@ -36,6 +36,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     [InlineData(1056, "moves to a failed server are queued ahead of another plan")]
     [InlineData(1057, "a plan without a window gets a new one")]
     [InlineData(2102, "a restart without --allow-scaling interrupts a drain")]
+    [InlineData(3674, "a revert would move segments to a server that is being removed")]
     public async Task A_rare_week_goes_as_the_operator_decided(int seed, string situation)
     {
         var run = await RunAsync(seed);
