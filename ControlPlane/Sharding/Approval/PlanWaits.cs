@@ -34,6 +34,12 @@ internal static class PlanWaits
             return new(PlanWaitKind.ClusterUnreachable, "no node of the cluster responds");
         }
 
+        // After a lapse nothing more starts, so the plan waits only for the moves that have begun.
+        if (gate.ForPlan is GateVerdict.Lapsed && InMigrations(plan, fleet) is { Kind: PlanWaitKind.MigrationBlocked } blocked)
+        {
+            return blocked;
+        }
+
         if (Of(gate.ForPlan) is { } closed)
         {
             return closed.Kind == PlanWaitKind.RebalancingPaused ? closed

@@ -412,7 +412,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
-        // Whoever sees the plan end must also see its pin.
+        // The pin is stored first, so that a client that sees the ended plan also sees the pin.
         if (ended.Findings.IsPinPending)
         {
             await new MovePins(plans, settings).PinAsync(ended, clock.GetUtcNow(), cancellation);

@@ -37,6 +37,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     [InlineData(1057, "a plan without a window gets a new one")]
     [InlineData(2102, "a restart without --allow-scaling interrupts a drain")]
     [InlineData(3674, "a revert would move segments to a server that is being removed")]
+    [InlineData(5108, "an approval lapses while a handover waits for a failed primary")]
     public async Task A_rare_week_goes_as_the_operator_decided(int seed, string situation)
     {
         var run = await RunAsync(seed);
