@@ -72,7 +72,8 @@ internal static class ControlBench
         }
 
         var (idle, plain) = (row.Scores[Idle], row.Scores[Plain]) = (Play(_ => () => { }), Play(world => new PlainRule(world).Poll));
-        ControlScore[] known = [idle, plain, Play(world => new Hindsight(world, 2).Poll), Play(world => new Hindsight(world, 16).Poll)];
+        ControlScore Foreseeing(int changes) => Play(world => new Hindsight(row.Case, world, changes).Poll);
+        ControlScore[] known = [idle, plain, Foreseeing(2), Foreseeing(16)];
         row.Scores[Best] = known.MinBy(score => score.Total);
     }
 
@@ -102,6 +103,13 @@ internal static class ControlBench
                 $"{policy,-16}{Score(policy),7:0.000}{scores.Sum(s => s.Harm),9:0}"
                 + $"{Mean(row => row.Scores[policy].Harm + Floor) - Floor,9:0.0}"
                 + $"{scores.Sum(s => s.Bytes) / 1e9,7:0.0}{scores.Sum(s => s.Moves),7}{Worse(policy),5}");
+        }
+
+        Console.WriteLine($"\nHarm by the first rise: {string.Join(", ", rows[0].Scores.Keys)}");
+        foreach (var kind in rows.GroupBy(row => row.Case.Rises[0].On).OrderBy(kind => kind.Key))
+        {
+            var sums = rows[0].Scores.Keys.Select(policy => $"{kind.Sum(row => row.Scores[policy].Harm),9:0}");
+            Console.WriteLine($"{kind.Key,-16}{string.Concat(sums)}");
         }
 
         Console.WriteLine($"\nThe worst cases: seed, and the scores of {string.Join(", ", rows[0].Scores.Keys)}");

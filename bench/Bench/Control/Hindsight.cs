@@ -4,10 +4,10 @@ namespace ShardConsole.Bench.Control;
 
 /// <summary>Knows the load to come, and greedily makes each move that will pay. It is a good policy, and no proven optimum.</summary>
 /// <param name="lookAhead">The number of changes of the load that it plans for.</param>
-internal sealed class Hindsight(ControlWorld world, int lookAhead)
+internal sealed class Hindsight(ControlCase situation, ControlWorld world, int lookAhead)
 {
-    private readonly DrawnCluster cluster = world.Situation.Cluster;
-    private readonly double[] changes = [.. world.Pulses.SelectMany(pulse => new[] { pulse.From, pulse.To }).Distinct().Order()];
+    private readonly DrawnCluster cluster = situation.Cluster;
+    private readonly double[] changes = [.. situation.Pulses.SelectMany(pulse => new[] { pulse.From, pulse.To }).Distinct().Order()];
     private double plannedFor = double.NaN;
 
     public void Poll()
@@ -32,7 +32,7 @@ internal sealed class Hindsight(ControlWorld world, int lookAhead)
 
     private Piece PieceOf(double from, double to)
     {
-        var (segments, servers) = world.DemandAt(from);
+        var (segments, servers) = situation.DemandAt(from);
         foreach (var (segment, load) in segments.Index())
         {
             servers[world.Owners[segment]] += load;
@@ -47,7 +47,7 @@ internal sealed class Hindsight(ControlWorld world, int lookAhead)
         double Harm(int server, int segment, int sign) => pieces.Sum(piece =>
         {
             var (load, cpu) = (piece.Servers[server] + (sign * piece.Segments[segment]), cluster.Capacities[server]);
-            var deviation = load * (world.Situation.Noise + 0.02);
+            var deviation = load * (situation.Noise + 0.02);
             return piece.Seconds * (ControlScore.HarmOf(load - deviation, cpu) + ControlScore.HarmOf(load + deviation, cpu)) / 2;
         });
 

@@ -8,7 +8,7 @@ internal sealed class PlainRule(ControlWorld world)
     private const double Hot = 0.8, Aim = 0.7;
     private const int HotPolls = 3, MaxMoves = 20, CooldownSeconds = 60;
 
-    private readonly int[] capacities = world.Situation.Cluster.Capacities;
+    private readonly int[] capacities = world.Cluster.Capacities;
     private readonly int[] hotPolls = new int[world.Used.Length];
     private readonly double[] seen = new double[world.Used.Length];
 
@@ -27,7 +27,7 @@ internal sealed class PlainRule(ControlWorld world)
 
         foreach (var source in Enumerable.Range(0, seen.Length).Where(server => hotPolls[server] >= HotPolls && world.Answers[server]))
         {
-            hotPolls[source] = -CooldownSeconds / ControlWorld.PollSeconds;
+            hotPolls[source] = -CooldownSeconds / world.Situation.PollSeconds;
             Offload(source);
         }
     }
@@ -35,7 +35,7 @@ internal sealed class PlainRule(ControlWorld world)
     private void Offload(int source)
     {
         var moves = 0;
-        var own = world.Served.Index().Where(segment => world.Owners[segment.Index] == source && segment.Item > 0)
+        var own = world.Served.Index().Where(segment => world.ServerOf(segment.Index) == source && segment.Item > 0)
             .OrderByDescending(segment => segment.Item);
         foreach (var (segment, load) in own.TakeWhile(_ => seen[source] > Aim && moves < MaxMoves))
         {
@@ -43,7 +43,7 @@ internal sealed class PlainRule(ControlWorld world)
             if (seen[target] + (load / capacities[target]) <= Hot)
             {
                 (seen[source], seen[target]) = (seen[source] - (load / capacities[source]), seen[target] + (load / capacities[target]));
-                world.Move(segment, target);
+                world.Move(segment, Array.IndexOf(world.Leaders, target));
                 moves++;
             }
         }

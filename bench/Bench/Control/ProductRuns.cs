@@ -47,7 +47,7 @@ internal sealed class ProductRuns(string root)
     private static async Task MigrateAsync(ControlCase situation, string path) =>
         await new ProductRun(situation, Directory.CreateDirectory(path).FullName).DisposeAsync();
 
-    private static void Copy(string from, string to)
+    public static void Copy(string from, string to)
     {
         foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
         {
@@ -61,7 +61,7 @@ internal sealed class ProductRuns(string root)
     {
         var world = run.World;
         var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Select(plan => $"{plan.State}: {plan.Reason}").Where(printed.Add);
-        var busiest = world.Used.Select((used, server) => (Server: server, Load: used.All / world.Situation.Cluster.Capacities[server]))
+        var busiest = world.Used.Select((used, server) => (Server: server, Load: used.All / world.Cluster.Capacities[server]))
             .OrderByDescending(server => server.Load).Take(3).Select(server => $"p{server.Server:00} {100 * server.Load:0} %");
         Console.WriteLine($"{world.Second,5} s  {string.Join(", ", busiest)}  harm {world.Score.Harm:0}  {string.Join(" | ", plans)}");
     }

@@ -11,6 +11,9 @@ internal sealed class ScaleSeries
     /// <summary>The size that holds the highest replayed load at <see cref="Comfort"/>.</summary>
     public const int FixedPrimaries = 12;
 
+    /// <summary>A series has seasons when it correlates at least this well with itself a day earlier.</summary>
+    private const double SeasonalFrom = 0.7;
+
     private const double Comfort = 0.7;
     private const int Segments = 128;
     private const int StepsPerDay = 288;
@@ -55,11 +58,11 @@ internal sealed class ScaleSeries
 
     /// <summary>Every five-minute series of the manifest that has a daily pattern, and a day more than is replayed.</summary>
     public static List<ScaleSeries> Daily(string folder, int days) =>
-        Read(folder, days, entry => entry.Daily >= DecisionCluster.SeasonalFrom && entry.Length >= (days + 1) * StepsPerDay);
+        Read(folder, days, entry => entry.Daily >= SeasonalFrom && entry.Length >= (days + 1) * StepsPerDay);
 
     /// <summary>Of the others that have a week more than is replayed, those with the strongest daily or weekly pattern.</summary>
     public static List<ScaleSeries> Weaker(string folder, int days) => Read(folder, days, PublicSeries.Manifest(folder)
-        .Where(entry => entry.Daily < DecisionCluster.SeasonalFrom && entry.Length >= (days + 7) * StepsPerDay)
+        .Where(entry => entry.Daily < SeasonalFrom && entry.Length >= (days + 7) * StepsPerDay)
         .OrderByDescending(entry => entry.Pattern).Take(WeakerSeries).ToHashSet().Contains);
 
     /// <summary>The total load of a five-minute step, counted from the start of the replay; 0 before the history.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 internal enum Foresight
@@ -9,7 +11,7 @@ internal enum Foresight
 }
 
 /// <summary>One situation. Times are seconds from <see cref="Zero"/>.</summary>
-internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight Foresight, IReadOnlyList<Rise> Rises)
+internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight Foresight, IReadOnlyList<Rise> Rises) : IWorldCase
 {
     public const int LongestLeadIn = 1200;
 
@@ -17,10 +19,11 @@ internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight For
 
     private const int LeadIn = 300, Tail = 360;
 
+    private static readonly ConditionalWeakTable<ControlCase, List<Pulse>> KnownPulses = [];
+
     /// <summary>What the history or the calendar foretells; otherwise null.</summary>
     public Rise? Foretold { get; init; }
 
-    /// <summary>The relative deviation of a server's load from poll to poll.</summary>
     public double Noise { get; init; } = 0.03;
 
     public double MissedPolls { get; init; }
@@ -28,6 +31,17 @@ internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight For
     public int Start => Foretold is null ? -LeadIn : -LongestLeadIn;
 
     public int End => (int)Rises.Max(rise => rise.End) + Tail;
+
+    public DateTimeOffset Origin => Zero;
+
+    public int PollSeconds => 5;
+
+    public int StepSeconds => 1;
+
+    public WorldCluster Layout => new(Cluster.Capacities, Cluster.Owners, Cluster.Bytes, Cluster.ServerBytes);
+
+    // A field would be copied by "with", along with the pulses of the former rises.
+    public List<Pulse> Pulses => KnownPulses.GetValue(this, _ => [.. Rises.SelectMany(rise => rise.Pulses(Cluster))]);
 
     public static ControlCase Draw(int seed)
     {
@@ -51,6 +65,34 @@ internal sealed record ControlCase(int Seed, DrawnCluster Cluster, Foresight For
             Noise = random.Between(0.01, 0.07),
             MissedPolls = Math.Max(0, random.Between(-0.1, 0.15)),
         };
+    }
+
+    /// <summary>The demand without noise. An export counts as load that stays on its server.</summary>
+    public (double[] Segments, double[] Servers) DemandAt(double second)
+    {
+        var (segments, servers) = (Cluster.Usual.ToArray(), Array.ConvertAll(Cluster.Capacities, cpu => DrawnCluster.IdleShare * cpu));
+        foreach (var pulse in Pulses.Where(pulse => pulse.From <= second && second < pulse.To))
+        {
+            var factor = pulse.Load / pulse.Segments.Sum(segment => Cluster.Usual[segment]);
+            Array.ForEach(pulse.Segments, segment => segments[segment] += factor * Cluster.Usual[segment]);
+            servers[pulse.Server] += pulse.Segments.Length == 0 ? pulse.Load : 0;
+        }
+
+        return (segments, servers);
+    }
+
+    public (double[] Segments, double[] Servers) DemandAt(double second, int[] owners)
+    {
+        var (segments, servers) = DemandAt(second);
+        foreach (var export in Pulses.Where(pulse => pulse.On == RiseOn.Server && pulse.From <= second && second < pulse.To))
+        {
+            var own = Enumerable.Range(0, owners.Length).Where(segment => owners[segment] == export.Server).ToList();
+            var perByte = export.Load / own.Sum(segment => Cluster.Bytes[segment]);
+            own.ForEach(segment => segments[segment] += perByte * Cluster.Bytes[segment]);
+            servers[export.Server] -= export.Load;
+        }
+
+        return (segments, servers);
     }
 
     public override string ToString() =>

@@ -1,118 +1,127 @@
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
+/// <summary>The move of a segment from one shard to another.</summary>
 internal sealed record WorldMove(int Segment, int From, int To)
 {
     public bool IsDone { get; set; }
 }
 
-/// <summary>Plays a situation second by second, and keeps its score. Every policy meets the same noise and the same missed polls.</summary>
-internal sealed class ControlWorld(ControlCase situation)
+/// <summary>Plays a situation step by step, and keeps its score. Every policy meets the same noise and the same missed polls.</summary>
+internal sealed class ControlWorld
 {
-    public const int PollSeconds = 5;
-
     private const int MaxJobs = 4;
     private const double SegmentNoise = 0.1;
 
-    private readonly DrawnCluster cluster = situation.Cluster;
-    private readonly Random random = Draws.From(situation.Seed, 3);
+    private readonly Random random;
+    private readonly int end;
     private readonly List<WorldMove> queued = [];
     private readonly List<Job> jobs = [];
-    private double[] noise = [];
+    private readonly double[] noise;
 
-    public ControlCase Situation => situation;
+    public ControlWorld(IWorldCase situation)
+    {
+        (Situation, Cluster, Second, end) = (situation, situation.Layout, situation.Start, situation.End);
+        (random, Owners, Leaders) = (Draws.From(situation.Seed, 3), [.. Cluster.Owners], [.. Cluster.Holders.Select(servers => servers[0])]);
+        (noise, Served, Used) = (new double[Owners.Length], new double[Owners.Length], new (double, double)[Cluster.Servers]);
+    }
 
-    public List<Pulse> Pulses { get; } = [.. situation.Rises.SelectMany(rise => rise.Pulses(situation.Cluster))];
+    public IWorldCase Situation { get; }
 
-    public int Second { get; private set; } = situation.Start;
+    public WorldCluster Cluster { get; }
 
-    public int[] Owners { get; } = [.. situation.Cluster.Owners];
+    public int Second { get; private set; }
+
+    /// <summary>The shard of each segment.</summary>
+    public int[] Owners { get; }
+
+    /// <summary>The server that leads each shard.</summary>
+    public int[] Leaders { get; }
 
     public ControlScore Score { get; private set; }
 
+    public int Transfers { get; private set; }
+
     /// <summary>The mean millicores that each segment was served in this poll; NaN if it moved meanwhile.</summary>
-    public double[] Served { get; } = new double[situation.Cluster.Owners.Length];
+    public double[] Served { get; }
 
     /// <summary>The same of each server in all, and without a key.</summary>
-    public (double All, double Keyless)[] Used { get; } = new (double, double)[situation.Cluster.Servers];
+    public (double All, double Keyless)[] Used { get; }
 
     public bool[] Answers { get; private set; } = [];
 
-    public bool IsPolled => Second % PollSeconds == 0;
+    public bool IsPolled => Second % Situation.PollSeconds == 0;
 
     public bool IsMoving => queued.Count + jobs.Count > 0;
 
-    public WorldMove Move(int segment, int to)
+    public int ServerOf(int segment) => Leaders[Owners[segment]];
+
+    public WorldMove Move(int segment, int toShard)
     {
-        queued.Add(new(segment, Owners[segment], to));
+        queued.Add(new(segment, Owners[segment], toShard));
         return queued[^1];
     }
 
-    /// <summary>The demand without noise that follows each segment, and that stays on each server.</summary>
-    public (double[] Segments, double[] Servers) DemandAt(double second)
-    {
-        var (segments, servers) = (cluster.Usual.ToArray(), Array.ConvertAll(cluster.Capacities, cpu => DrawnCluster.IdleShare * cpu));
-        foreach (var pulse in Pulses.Where(pulse => pulse.From <= second && second < pulse.To))
-        {
-            var factor = pulse.Load / pulse.Segments.Sum(segment => cluster.Usual[segment]);
-            Array.ForEach(pulse.Segments, segment => segments[segment] += factor * cluster.Usual[segment]);
-            servers[pulse.Server] += pulse.Segments.Length == 0 ? pulse.Load : 0;
-        }
+    public void Transfer(int shard, int toServer) => (Leaders[shard], Transfers) = (toServer, Transfers + 1);
 
-        return (segments, servers);
-    }
-
-    /// <summary>Plays one second. Returns false at the end.</summary>
+    /// <summary>Plays one step. Returns false at the end.</summary>
     public bool TryStep()
     {
         if (IsPolled)
         {
-            var common = Array.ConvertAll(cluster.Capacities, _ => random.Noise(situation.Noise));
-            noise = Array.ConvertAll(cluster.Owners, server => common[server] * random.Noise(SegmentNoise));
-            Answers = Array.ConvertAll(common, _ => random.NextDouble() >= situation.MissedPolls);
-            Array.Clear(Served);
-            Array.Clear(Used);
+            BeginPoll();
         }
 
         StartJobs();
-        var utilisation = Serve();
-        jobs.RemoveAll(job => TryFinish(job, utilisation[job.Moves[0].From]));
-        return ++Second < situation.End;
+        var seconds = jobs.Count > 0 || Second % Situation.StepSeconds != 0 ? 1 : Situation.StepSeconds;
+        var utilisation = Serve(seconds);
+        jobs.RemoveAll(job => TryFinish(job, utilisation[job.Servers[0]]));
+        return (Second += seconds) < end;
     }
 
-    private double[] Serve()
+    private void BeginPoll()
     {
-        var (segments, keyless) = DemandAt(Second);
-        foreach (var export in Pulses.Where(pulse => pulse.On == RiseOn.Server && pulse.From <= Second && Second < pulse.To))
+        var common = Array.ConvertAll(Cluster.Capacities, _ => random.Noise(Situation.Noise));
+        for (var segment = 0; segment < noise.Length; segment++)
         {
-            var own = Enumerable.Range(0, Owners.Length).Where(segment => Owners[segment] == export.Server).ToList();
-            var perByte = export.Load / own.Sum(segment => cluster.Bytes[segment]);
-            own.ForEach(segment => segments[segment] += perByte * cluster.Bytes[segment]);
-            keyless[export.Server] -= export.Load;
+            noise[segment] = common[Cluster.Holders[Cluster.Owners[segment]][0]] * random.Noise(SegmentNoise);
         }
 
+        Answers = Array.ConvertAll(common, _ => random.NextDouble() >= Situation.MissedPolls);
+        Array.Clear(Served);
+        Array.Clear(Used);
+    }
+
+    private double[] Serve(int seconds)
+    {
+        var (segments, keyless) = Situation.DemandAt(Second + ((seconds - 1) / 2.0), Owners);
         foreach (var server in jobs.SelectMany(job => job.Servers))
         {
             keyless[server] += CopyCost.Millicores;
         }
 
-        var demand = keyless.ToArray();
+        var (demand, shards) = (keyless.ToArray(), new double[Leaders.Length]);
         for (var segment = 0; segment < Owners.Length; segment++)
         {
-            demand[Owners[segment]] += segments[segment] *= noise[segment];
+            shards[Owners[segment]] += segments[segment] *= noise[segment];
+        }
+
+        foreach (var (shard, load) in shards.Index())
+        {
+            Array.ForEach(Cluster.Holders[shard], server => demand[server] += server == Leaders[shard] ? load : Cluster.FollowerShare * load);
         }
 
         var (harm, utilisation) = (0.0, new double[demand.Length]);
         for (var server = 0; server < demand.Length; server++)
         {
-            harm += ControlScore.HarmOf(demand[server], cluster.Capacities[server]);
-            utilisation[server] = demand[server] / cluster.Capacities[server];
+            harm += seconds * ControlScore.HarmOf(demand[server], Cluster.Capacities[server]);
+            utilisation[server] = demand[server] / Cluster.Capacities[server];
         }
 
         Score = Score with { Harm = Score.Harm + harm };
-        var shares = Array.ConvertAll(utilisation, load => 1 / Math.Max(1, load) / PollSeconds);
+        var shares = Array.ConvertAll(utilisation, load => seconds / Math.Max(1, load) / Situation.PollSeconds);
         for (var segment = 0; segment < Owners.Length; segment++)
         {
-            Served[segment] += shares[Owners[segment]] * segments[segment];
+            Served[segment] += shares[ServerOf(segment)] * segments[segment];
         }
 
         foreach (var (server, share) in shares.Index())
@@ -125,15 +134,15 @@ internal sealed class ControlWorld(ControlCase situation)
 
     private void StartJobs()
     {
-        bool IsFree(WorldMove move) => !jobs.Exists(job => job.Servers.Contains(move.From) || job.Servers.Contains(move.To));
+        bool IsFree(WorldMove move) => !jobs.Exists(job => job.Servers.Contains(Leaders[move.From]) || job.Servers.Contains(Leaders[move.To]));
         while (jobs.Count < MaxJobs && queued.Find(IsFree) is { } first)
         {
             var bytes = 0L;
             var moves = queued.Where(move => (move.From, move.To) == (first.From, first.To))
-                .TakeWhile(move => CopyCost.DeleteMs(bytes += cluster.Bytes[move.Segment]) <= CopyCost.JobDeleteMs || move == first)
+                .TakeWhile(move => CopyCost.DeleteMs(bytes += Cluster.Bytes[move.Segment]) <= CopyCost.JobDeleteMs || move == first)
                     .ToList();
             queued.RemoveAll(moves.Contains);
-            jobs.Add(new Job(moves, moves.Sum(move => cluster.Bytes[move.Segment])));
+            jobs.Add(new Job(moves, moves.Sum(move => Cluster.Bytes[move.Segment]), [Leaders[first.From], Leaders[first.To]]));
         }
     }
 
@@ -147,15 +156,14 @@ internal sealed class ControlWorld(ControlCase situation)
         }
 
         job.Moves.ForEach(move => (Owners[move.Segment], Served[move.Segment], move.IsDone) = (move.To, double.NaN, true));
-        var stallMs = CopyCost.ForkMs(cluster.ServerBytes) + CopyCost.DeleteMs(job.Bytes);
+        var stallMs = Cluster.HasFollowers ? 0 : CopyCost.ForkMs(Cluster.ServerBytes) + CopyCost.DeleteMs(job.Bytes);
         Score = new(Score.Harm + (stallMs / 1000), Score.Bytes + job.Bytes, Score.Moves + job.Moves.Count);
         return true;
     }
 
-    private sealed record Job(List<WorldMove> Moves, long Bytes)
+    /// <param name="Servers">The source and the target.</param>
+    private sealed record Job(List<WorldMove> Moves, long Bytes, int[] Servers)
     {
-        public int[] Servers { get; } = [Moves[0].From, Moves[0].To];
-
         public double Copied { get; set; }
     }
 }

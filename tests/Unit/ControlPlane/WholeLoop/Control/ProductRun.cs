@@ -22,7 +22,7 @@ internal sealed class ProductRun : IAsyncDisposable
     /// <summary>To save time, the control step skips polls once nothing has changed for a while, and forecasts thin out.</summary>
     private const int SteadySeconds = 90, SteadyStepSeconds = 30, LateSeconds = 1200, LateForecastSeconds = 900;
 
-    private static readonly AutoApplyPolicy Policy = new("small moves", true, 20, 1_000_000_000, 0.6, 5, ["load", "reactive"])
+    public static readonly AutoApplyPolicy Policy = new("small moves", true, 20, 1_000_000_000, 0.6, 5, ["load", "reactive"])
     {
         MaxBytesPerDay = 10_000_000_000,
     };
@@ -73,7 +73,7 @@ internal sealed class ProductRun : IAsyncDisposable
             return;
         }
 
-        var days = new ControlWorld(situation with { Rises = situation.Foresight == Foresight.Learned ? [situation.Foretold!] : [] });
+        var days = situation with { Rises = situation.Foresight == Foresight.Learned ? [situation.Foretold!] : [] };
         var (random, drift, now) = (Draws.From(situation.Cluster.Number, 4), 1.0, time.GetUtcNow());
         double[] Rates(DateTimeOffset at)
         {
@@ -120,13 +120,11 @@ internal sealed class ProductRun : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Plane.DisposeAsync();
-#if !EARLIER_COMMIT
         DataRegistration.CloseConnections(folder.DatabasePath);
-#endif
         folder.Dispose();
     }
 
-    private static void Require(Outcome outcome)
+    public static void Require(Outcome outcome)
     {
         if (!outcome.Done)
         {
@@ -170,13 +168,13 @@ internal sealed class ProductRun : IAsyncDisposable
             }
         }
 
-        var polledAt = World.Second - ControlWorld.PollSeconds;
+        var polledAt = World.Second - situation.PollSeconds;
         if (polledAt % (polledAt > LateSeconds ? LateForecastSeconds : ForecastSeconds) == 0)
         {
             await Plane.ForecastAsync();
         }
 
-        var changedAt = World.Pulses.Select(pulse => pulse.From).Where(at => at <= World.Second).Append(movedAt).Max();
+        var changedAt = situation.Pulses.Select(pulse => pulse.From).Where(at => at <= World.Second).Append(movedAt).Max();
         if (World.Second - changedAt > SteadySeconds && polledAt % SteadyStepSeconds != 0)
         {
             return;

@@ -1,42 +1,36 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
-/// <summary>Presents a <see cref="ControlWorld"/> as a Valkey Cluster with slot statistics.</summary>
-internal sealed class WorldFleet : IFleet
+/// <summary>Presents a <see cref="ControlWorld"/> as a Valkey Cluster with slot statistics, or as our nodes if it has followers.</summary>
+internal sealed class WorldFleet : IFleet, IReplicaControl
 {
     public const string ClusterId = "c0ffee00c0ffee00";
 
-    /// <summary>The weight of a poll in an account's moving means.</summary>
-    private const double Weight = 0.22;
-
     private readonly ControlWorld world;
-    private readonly DrawnCluster cluster;
+    private readonly WorldCluster cluster;
+    private readonly WorldReports reports;
     private readonly List<(StartMigration Request, WorldMove Move)> moves = [];
-    private long sequence;
 
     public WorldFleet(ControlWorld world)
     {
-        (this.world, cluster) = (world, world.Situation.Cluster);
+        (this.world, cluster, reports) = (world, world.Cluster, new(world));
+        Capabilities = new(true, false) { CountsCommands = cluster.HasFollowers, RetainsCopies = false, HasPrimaries = !cluster.HasFollowers };
+        var memory = (long)(3 * cluster.Holders[0].Length * cluster.ServerBytes);
         var nodes = cluster.Capacities.Select((cpu, server) => new FleetNode(
-            new(NodeOf(server), $"p{server:00}", "", new(cpu, (long)(3 * cluster.ServerBytes), 0, 0), new($"host{server}", 1, 0, 0, 0)),
-            NodeHealth.Alive, new(0, 0, 0, 0), 1, "", [new(ShardOf(server), ReplicaRole.Leader, 0, NodeOf(server), 0, 0, 0, 0)],
-            new Dictionary<NodeId, int>(), Now)).ToList();
-        var map = new ShardMap { Shards = [.. nodes.Select(node => new ShardInfo(node.Replicas[0].Shard, [node.Id], node.Id))] };
-        State = new(ClusterId, map, nodes, MigrationLimits.Default with { RetainSeconds = 0 }, false, "", default, [], Now)
+            new(NodeOf(server), NameOf(server), "", new(cpu, memory, 0, 0), new($"host{server}", 1, 0, 0, 0)),
+            NodeHealth.Alive, new(0, 0, 0, 0), 1, "", [], new Dictionary<NodeId, int>(), Now)).ToList();
+        State = new(ClusterId, new ShardMap(), nodes, MigrationLimits.Default with { RetainSeconds = 0 }, false, "", default, [], Now)
         {
-#if !EARLIER_COMMIT
-            Stalls = cluster.Bytes.Index().ToDictionary(
+            Stalls = cluster.Bytes.Index().Where(_ => !cluster.HasFollowers).ToDictionary(
                 segment => new SegmentId((ushort)segment.Index),
                 s => new MoveStall(
                     "", s.Item / CopyCost.BytesPerKey, CopyCost.ForkMs(cluster.ServerBytes), CopyCost.DeleteMs(s.Item), 15_000)),
-#endif
         };
         ShowMoves();
     }
@@ -45,10 +39,11 @@ internal sealed class WorldFleet : IFleet
 
     public FleetState State { get; private set; }
 
-    public FleetCapabilities Capabilities { get; } =
-        new(true, false) { CountsCommands = false, RetainsCopies = false, HasPrimaries = true };
+    public FleetCapabilities Capabilities { get; }
 
-    private DateTimeOffset Now => ControlCase.Zero.AddSeconds(world.Second);
+    private DateTimeOffset Now => world.Situation.Origin.AddSeconds(world.Second);
+
+    public static string NameOf(int server) => $"p{server:00}";
 
     public Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> requests, CancellationToken cancellation)
     {
@@ -56,6 +51,13 @@ internal sealed class WorldFleet : IFleet
         moves.AddRange(requests.Select(request => (request, world.Move(request.Segment.Value, request.To.Value - 1))));
         ShowMoves();
         return Task.FromResult<IReadOnlyList<FleetAnswer>>([.. requests.Select((_, i) => FleetAnswer.Accept((ulong)(first + i)))]);
+    }
+
+    public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation)
+    {
+        world.Transfer(shard.Value - 1, (int)request.To.Value - 1);
+        ShowMoves();
+        return Task.FromResult(FleetAnswer.Accept(0));
     }
 
     public Task<FleetAnswer> ChangeMoveAsync(
@@ -66,63 +68,54 @@ internal sealed class WorldFleet : IFleet
 
     public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) => throw new NotSupportedException();
 
+    public Task<FleetAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
+    public Task<FleetAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
     public void ShowMoves()
     {
         var migrations = moves.Select((move, i) => new MigrationStatus(
             (ulong)i + 1, move.Request.PlanHash, move.Request.MoveNumber, move.Request.Segment, move.Request.From, move.Request.To,
             move.Move.IsDone ? MigrationPhase.Done : MigrationPhase.Shadowing, false, 0, 0, 0, 0, 0, 0, 0, []));
-        var map = State.Map with { Epoch = (ulong)world.Score.Moves + 1, Owners = [.. world.Owners.Select(ShardOf)] };
-        State = State with { Map = map, Migrations = [.. migrations] };
+        var map = State.Map with
+        {
+            Epoch = (ulong)(world.Score.Moves + world.Transfers + 1),
+            Owners = [.. world.Owners.Select(ShardOf)],
+            Shards = [.. cluster.Holders.Select((servers, shard) =>
+                new ShardInfo(ShardOf(shard), [.. servers.Order().Select(NodeOf)], NodeOf(world.Leaders[shard])))],
+        };
+        State = State with
+        {
+            Map = map,
+            Migrations = [.. migrations],
+            Nodes = [.. State.Nodes.Select(node => node with { Replicas = [.. ReplicasOf(node.Id, map)] })],
+        };
         Changed?.Invoke();
     }
 
     /// <summary>The reports of the servers that answer this poll.</summary>
     public List<LoadReport> Poll()
     {
-        var (nodes, reports) = (State.Nodes.ToArray(), new List<LoadReport>());
-        sequence++;
-        foreach (var own in Enumerable.Range(0, world.Owners.Length).GroupBy(s => world.Owners[s]).Where(own => world.Answers[own.Key]))
+        var (nodes, polled) = (State.Nodes.ToArray(), new List<LoadReport>());
+        foreach (var server in Enumerable.Range(0, nodes.Length).Where(server => world.Answers[server]))
         {
-            var node = nodes[own.Key] = Measured(nodes[own.Key], world.Used[own.Key], own.Sum(segment => cluster.Bytes[segment]));
-            var gaps = own.Where(segment => double.IsNaN(world.Served[segment])).ToList();
-            var (loads, status) =
-                (own.Except(gaps).Select(LoadOf), new NodeStatus(0, 0, node.Use, 1, default, false, [.. node.Replicas], []));
-            const int Ms = 1000 * ControlWorld.PollSeconds;
-            reports.Add(new(ClusterId, node.Id, 1, sequence, Now.ToUnixTimeMilliseconds() - Ms, Ms, [.. loads], [], status)
-            {
-                Polled = new((long)RequestsOf(node.Use.CpuMillicores), gaps.Select(s => new SegmentId((ushort)s)).ToHashSet()),
-            });
+            nodes[server] = reports.Measure(nodes[server], server, Now);
+            polled.Add(reports.Of(nodes[server], server, Now));
         }
 
         State = State with { Nodes = nodes, AnsweredAt = Now };
-        return reports;
+        return polled;
     }
 
     private static NodeId NodeOf(int server) => new((ulong)server + 1);
 
-    private static ShardId ShardOf(int server) => new((ushort)(server + 1));
+    private static ShardId ShardOf(int shard) => new((ushort)(shard + 1));
 
-    private static double RequestsOf(double millicores) => 1000 * ControlWorld.PollSeconds * millicores / SimulatedLoad.MicrosPerRequest(1);
-
-    private SegmentLoad LoadOf(int segment)
-    {
-        var (requests, bytes) = (RequestsOf(world.Served[segment]), cluster.Bytes[segment]);
-        var micros = (long)(requests * SimulatedLoad.MicrosPerRequest(1));
-        return new(new((ushort)segment), 0, 0, (long)(160 * requests), (long)(280 * requests), micros, 0, 0, 0,
-            bytes / CopyCost.BytesPerKey, bytes);
-    }
-
-    private FleetNode Measured(FleetNode node, (double All, double Keyless) used, long bytes)
-    {
-        var (slots, before) = (used.All - used.Keyless, node.Account?.Cpu);
-        var cpu =
-            new CpuParts(double.Lerp(before?.Slots ?? slots, slots, Weight), double.Lerp(before?.Keyless ?? 0, used.Keyless, Weight), 0);
-        var limits = new LimitSources(LimitSource.Stated, LimitSource.Maxmemory, LimitSource.Assumed);
-        return node with
-        {
-            Use = new(used.All, bytes, 0, 0),
-            HeardAt = Now,
-            Account = new(node.Host, limits) { Cpu = cpu, LastingKeyless = cpu.Keyless },
-        };
-    }
+    private static IEnumerable<ReplicaStatus> ReplicasOf(NodeId node, ShardMap map) =>
+        from shard in map.Shards
+        where shard.Replicas.Contains(node)
+        let role = shard.PreferredLeader == node ? ReplicaRole.Leader : ReplicaRole.Follower
+        select new ReplicaStatus(shard.Id, role, 0, shard.PreferredLeader, 0, 0, 0, 0);
 }
