@@ -126,6 +126,12 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return MakeAsync(share.To, false, by, cancellation);
         }
 
+        // The new plan would drain a healthy node.
+        if (ReturnedNode(fleet.State, plan) is { } returned)
+        {
+            return Task.FromResult(new Outcome("nothing-to-do", $"Node {returned} is up again, so it keeps its replicas.", returned));
+        }
+
         var member = !plan.Preconditions.Emptied.IsNone ? plan.Preconditions.Emptied
             : plan.Replacements.Length > 0 ? plan.Replacements[0].From
             : fleet.State.Map.Find(plan.Moves[0].To)?.PreferredLeader ?? default;
@@ -254,9 +260,19 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
     }
 
+    /// <summary>The name of the node that a plan replaces as dead, if that node serves again.</summary>
+    private static string? ReturnedNode(FleetState state, Plan plan) =>
+        plan.Replacements is [{ Cause: ReplacementCause.Dead } first, ..] && state.Find(first.From) is { IsServing: true } node
+            ? node.Member.Name : null;
+
     /// <summary>Why a plan has lost what it was for; null: it goes on.</summary>
     private static string? WhyOver(FleetState state, StoredPlan plan)
     {
+        if (plan.State == PlanState.Proposed && ReturnedNode(state, plan.Plan) is { } returned)
+        {
+            return $"node {returned} is up again";
+        }
+
         // What a running plan has moved is done, also where the rollout has not looked yet: a member that is to leave may be quicker.
         var left = plan.Moves.Where(m => m.Outcome is null && m.Number <= plan.Plan.Moves.Length).Select(m => plan.Plan.Moves[m.Number - 1])
             .Where(m => plan.State != PlanState.Running || state.Map.OwnerOf(m.Segment) != m.To).ToList();

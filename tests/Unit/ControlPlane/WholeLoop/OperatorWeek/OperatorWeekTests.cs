@@ -38,6 +38,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     [InlineData(2102, "a restart without --allow-scaling interrupts a drain")]
     [InlineData(3674, "a revert would move segments to a server that is being removed")]
     [InlineData(5108, "an approval lapses while a handover waits for a failed primary")]
+    [InlineData(6299, "a node returns while the plan that replaces it waits")]
     public async Task A_rare_week_goes_as_the_operator_decided(int seed, string situation)
     {
         var run = await RunAsync(seed);
