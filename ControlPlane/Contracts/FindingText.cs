@@ -21,6 +21,8 @@ internal static class FindingText
                 $"Low priority: load is uneven; {name} peaks at {before}, and the average node at {Words.Percent(finding.Limit)}.",
             { Kind: FindingKind.SplitGroups } =>
                 $"Low priority: split co-access groups cause {Words.Number(finding.Before)} cross-shard accesses a second.",
+            { Recurrence: { } past } => $"{name}, with its present keys, was above {Load(finding, past.Level, terms)} {Days(past)}, "
+                + $"and peaked at {Value(finding, finding.Before, terms)}.",
             { FullAt: { } full } => $"The memory of {name} is predicted to be full at about {Words.Time(full, now)}.",
             _ => $"{name} {Reaches(finding, now, terms)}.",
         };
@@ -86,4 +88,14 @@ internal static class FindingText
         + $"{(size.At > now ? $"at {Words.Time(size.At, now)}" : "now")} and has {size.Up} up, "
         + $"limited by {(size.Resource is null ? "CPU" : Words.Of(size.Resource))}. "
         + $"Add {size.Needed - size.Up}; rebalancing cannot fix this.";
+
+    private static string Days(Recurrence past)
+    {
+        if (past.OfDays == 1)
+        {
+            return "in the last 24 hours";
+        }
+
+        return $"on {(past.Days == past.OfDays ? "each" : past.Days)} of the last {past.OfDays} days";
+    }
 }

@@ -19,7 +19,6 @@ internal static class PlanText
     {
         Withdrawal.Overtaken => "the overload began before its start",
         Withdrawal.GivesWay => RebalancePlanner.GivesWay,
-        Withdrawal.MissedTrough => "it was not approved in time for the period of lowest load",
         Withdrawal.NoLongerPossible => "it is no longer possible within the limits and constraints",
         _ => "its benefit has become too small",
     };
@@ -48,7 +47,9 @@ internal static class PlanText
         headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now, terms);
         var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}"
             + (result.Shortage is not null && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "")
-            + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "");
+            + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "")
+            + string.Concat(result.Findings.Skip(1).Where(f => f.Recurrence is not null)
+                .Select(f => $" {FindingText.Problem(f, now, terms)}"));
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
             [.. plan.Moves.Select(m => m with { Reason = Cause(result.Causes[m.Number - 1], terms) + KeysOf(m, terms) })],
@@ -69,6 +70,7 @@ internal static class PlanText
         {
             FindingKind.Imbalance => "the busiest node",
             FindingKind.SplitGroups => "the cross-shard accesses",
+            FindingKind.PastOverload => subject == "it" ? "that peak" : $"the past peak of {subject}",
             _ when main.FullAt is not null => $"the peak memory use of {main.Subject}",
             _ => subject,
         };

@@ -24,6 +24,7 @@ internal enum PlanWaitKind
     ReplicaChange,
     ResizeStep,
     NotMeasured,
+    TargetBusy,
 }
 
 /// <summary>Why a plan is not making progress.</summary>

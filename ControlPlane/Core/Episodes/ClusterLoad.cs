@@ -1,22 +1,7 @@
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Episodes;
-
-/// <summary>Other owners of some segments, and other leaders of some shards.</summary>
-/// <remarks>Persisted as JSON, append-only fields.</remarks>
-internal sealed record Shift(IReadOnlyDictionary<int, ShardId> Owners, IReadOnlyDictionary<int, NodeId> Leaders)
-{
-    public static readonly Shift None = new(new Dictionary<int, ShardId>(), new Dictionary<int, NodeId>());
-
-    public static Shift Of(Plan plan, bool isUndone = false) => new(
-        plan.Moves.DistinctBy(m => m.Segment).ToDictionary(m => (int)m.Segment.Value, m => isUndone ? m.From : m.To),
-        plan.Transfers.DistinctBy(t => t.Shard).ToDictionary(t => (int)t.Shard.Value, t => isUndone ? t.From : t.To));
-
-    public IEnumerable<int> SegmentsIn(ShardMap map) =>
-        Enumerable.Range(0, map.SegmentCount).Where(s => Owners.ContainsKey(s) || Leaders.ContainsKey(map.Owners[s].Value));
-}
 
 /// <summary>What is measured, without any forecast. Arrays are in the order of the members.</summary>
 internal sealed record ClusterLoad(
@@ -42,7 +27,7 @@ internal sealed record ClusterLoad(
     /// <summary>Each node's latest CPU utilisation; NaN if it is unknown.</summary>
     public double[] Latest() =>
     [
-        .. Members.Zip(Under(Shift.None, Newest), (node, ofSegments) => node switch
+        .. Members.Zip(OfSegments(), (node, ofSegments) => node switch
         {
             { Alive: false } => double.NaN,
             { LatestMillicores: { } used } => Ratio(used, node.Member.Capacity.CpuMillicores),
@@ -50,18 +35,15 @@ internal sealed record ClusterLoad(
         }),
     ];
 
-    /// <summary>The CPU utilisation that each node would have had under another placement, without passing keyless work.</summary>
-    public double[] Under(Shift shift, LoadSample sample)
+    // Each node's CPU utilisation without passing keyless work.
+    private double[] OfSegments()
     {
-        var (loads, gained) =
-            (Members.ToDictionary(n => n.Member.Id, n => n.BaseMillicores), shift.Owners.ToLookup(o => o.Value, o => o.Key));
+        var loads = Members.ToDictionary(n => n.Member.Id, n => n.BaseMillicores);
         foreach (var shard in Map.Shards)
         {
-            var segments = Owned.Of(shard.Id).Where(segment => !shift.Owners.ContainsKey(segment)).Concat(gained[shard.Id]);
-            var leader = shift.Leaders.GetValueOrDefault(shard.Id.Value, LeaderOf(shard));
             foreach (var node in shard.Replicas.Where(loads.ContainsKey))
             {
-                loads[node] += sample.Sum(node == leader ? LoadRole.Lead : LoadRole.Follow, segments);
+                loads[node] += Newest.Sum(node == LeaderOf(shard) ? LoadRole.Lead : LoadRole.Follow, Owned.Of(shard.Id));
             }
         }
 

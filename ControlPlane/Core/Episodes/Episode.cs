@@ -14,7 +14,7 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
     /// <summary>The segments that rose most at its beginning.</summary>
     public IReadOnlyList<int> Risen { get; init; } = [];
 
-    /// <summary>The time above the limit, less the time below it, since it began or was last remedied.</summary>
+    /// <summary>The time above the limit, less the time below it.</summary>
     public double Seconds { get; init; }
 
     /// <summary>The <see cref="SlowSeconds"/> that a plan could answer. They fade while it is calm.</summary>
@@ -36,39 +36,31 @@ internal sealed record Episode(string Subject, bool IsNode, NodeResource? Resour
     internal bool IsOfNodeCpu => IsNode && Resource is null;
 
     /// <summary>It was more than noise around the limit.</summary>
-    internal bool WasFelt => TotalHarm >= SlowSeconds.PerPlan;
+    internal bool WasFelt => TotalHarm >= SlowSeconds.Felt;
 
     internal bool HasLasted => Seconds >= LoadWindow.DefaultLasting.TotalSeconds;
 
-    /// <summary>For how long it has been as severe as now; 0 while it is mild.</summary>
-    internal double SevereSeconds => IsSevere(Load) ? Math.Min(Seconds, Harm / Rate) : 0;
-
-    public static bool IsSevere(double utilisation) => utilisation >= PlanLimits.Full - PlanLimits.Margin;
+    public static bool IsSevere(double utilisation) => utilisation >= PlanLimits.Severe;
 
     public Episode Adding(double harm) => this with { Harm = Math.Max(0, Harm + harm), TotalHarm = Math.Max(0, TotalHarm + harm) };
 }
 
-/// <summary>The open and the recent episodes, and the remedies that were tried.</summary>
+/// <summary>The open and the recent episodes.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>
-internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes, IReadOnlyList<Remedy> Remedies)
+internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes)
 {
-    public static readonly EpisodeLog Empty = new([], []);
+    public static readonly EpisodeLog Empty = new([]);
 
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
-
-    /// <summary>The remedies, anywhere in the cluster, that raise the price of relieving this episode.</summary>
-    public IEnumerable<Remedy> Against(Episode episode) => Remedies.Where(remedy => remedy.CountsAgainst(episode));
-
-    public double SurchargeOn(Episode episode) =>
-        Against(episode).Sum(remedy => remedy.Surcharge) * Math.Max(1, Against(episode).Count(r => r.State == RemedyState.Lapsed));
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>
         Open.FirstOrDefault(episode => episode.Subject == subject && episode.Resource == resource);
 
-    /// <summary>Whether an episode has opened, ended or lasted since, or its harm has grown by about a quarter.</summary>
+    /// <summary>Whether an episode has opened, ended or lasted since, or its harm or its age has grown by about a quarter.</summary>
     public bool HasNewsSince(EpisodeLog before)
     {
-        static double Stage(Episode episode) => Math.Max(-1, Math.Floor(3 * Math.Log2(episode.Harm / SlowSeconds.PerPlan)));
+        static double Quarters(double amount) => Math.Max(-1, Math.Floor(3 * Math.Log2(amount / SlowSeconds.Felt)));
+        static double Stage(Episode episode) => Quarters(episode.Harm) + Quarters(episode.Seconds);
         return Open.Count() != before.Open.Count()
             || Open.Any(e => before.Of(e.Subject, e.Resource) is not { } was || e.HasLasted != was.HasLasted || Stage(e) > Stage(was));
     }

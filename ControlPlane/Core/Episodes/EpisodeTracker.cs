@@ -1,18 +1,12 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
-using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Episodes;
-
-/// <summary>A plan for load that has started.</summary>
-/// <param name="Price">See <see cref="SlowSeconds.Of"/>.</param>
-/// <param name="Before">The last measurement without it, if it has only just started.</param>
-internal sealed record PlanInEffect(Plan Plan, DateTimeOffset StartedAt, double Price, MeasuredLoad Before, bool IsRunning);
 
 /// <summary>The only judge of what is overloaded, and since when. Only a measurement ends an episode.</summary>
 internal static class EpisodeTracker
 {
-    /// <summary>Ended episodes and past remedies count for this long, in model time.</summary>
+    /// <summary>Ended episodes count for this long, in model time.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(30);
 
     /// <summary>An episode ends after this long within its limit. A longer gap between two measurements counts as this much.</summary>
@@ -24,24 +18,13 @@ internal static class EpisodeTracker
     private const int MaxRisen = 8;
 
     /// <param name="elapsed">The real time since the previous measurement.</param>
-    /// <param name="plans">Those that run, or have started since then.</param>
-    public static EpisodeLog Next(EpisodeLog log, ClusterLoad load, DateTimeOffset now, TimeSpan elapsed, IReadOnlyList<PlanInEffect> plans)
+    public static EpisodeLog Next(EpisodeLog log, ClusterLoad load, DateTimeOffset now, TimeSpan elapsed)
     {
         var seconds = Math.Min(CalmSeconds, elapsed.TotalSeconds * load.Pace);
-        var running = plans.Where(plan => plan.IsRunning).Select(plan => plan.Plan.Hash).ToHashSet();
-        var begun = plans.ExceptBy(log.Remedies.Select(remedy => remedy.Plan), plan => plan.Plan.Hash)
-            .Select(plan => RemedyOf(plan, log, load)).OfType<Remedy>().ToList();
-        var isCalm = !log.Open.Any(episode => episode is { IsOver: true, WasFelt: true });
-        var remedies = log.Remedies.Concat(begun).Where(remedy => now - remedy.StartedAt < Memory || running.Contains(remedy.Plan))
-            .Select(remedy => remedy.State == RemedyState.Lapsed ? remedy : remedy with { LoadSeconds = remedy.LoadSeconds + seconds })
-            .Select(remedy => running.Contains(remedy.Plan) ? remedy : remedy.After(load, seconds, isCalm));
-
-        var answered = begun.SelectMany(remedy => remedy.Nodes).ToHashSet();
         var known = log.Episodes.Where(episode => !(now - episode.EndedAt > Memory))
-            .Select(episode => episode.IsOfNodeCpu && answered.Contains(episode.Subject) ? episode with { Harm = 0, Seconds = 0 } : episode)
             .ToLookup(episode => (episode.Subject, episode.IsNode, episode.Resource));
         var episodes = Readings(load).Select(r => Next(known[(r.Subject, r.IsNode, r.Resource)].FirstOrDefault(), r, load, now, seconds));
-        return new([.. episodes.OfType<Episode>()], [.. remedies]);
+        return new([.. episodes.OfType<Episode>()]);
     }
 
     private static Episode? Next(Episode? episode, Reading reading, ClusterLoad load, DateTimeOffset now, double seconds)
@@ -85,32 +68,6 @@ internal static class EpisodeTracker
     private static double SecondsOverThreshold(Reading shard, ClusterLoad load) =>
         load.Pace * (load.Measured.Window?.Last(TimeSpan.MaxValue) ?? [])
         .Where(sample => sample.Sum(LoadRole.Lead, shard.Segments) > load.ThresholdMillicores).Sum(sample => sample.Span.TotalSeconds);
-
-    // Null for a plan that runs ahead of any overload, or after it.
-    private static Remedy? RemedyOf(PlanInEffect started, EpisodeLog log, ClusterLoad load)
-    {
-        var undo = Shift.Of(started.Plan, isUndone: true);
-        var nodes = load.Members.Zip(load.Under(undo, load.Newest), load.Under(Shift.Of(started.Plan), load.Newest))
-            .Where(node => Math.Abs(node.Second - node.Third) > 1e-6).Select(node => node.First.Member.Name).ToList();
-        var worst = nodes.Select(node => log.Of(node)).Where(episode => episode?.BeganAt <= started.StartedAt).MaxBy(e => e?.Load);
-        if (worst is null || worst.Load <= load.ComfortZone)
-        {
-            return null;
-        }
-
-        var (segments, then) = (undo.SegmentsIn(load.Map).ToList(), started.Before);
-        var moved = Math.Max(segments.Sum(then.Present), segments.Sum(segment => then.Of(LoadRole.Lead, segment) ?? 0));
-
-        // Weighted by load, so that neither idle bystanders nor those that have just cooled hide its hot keys.
-        double Weighted(Func<int, double> other) => segments.Sum(segment => then.Present(segment) * other(segment));
-        var usual = Weighted(segment => double.MinNumber(then.Present(segment), then.Window?.Earlier[segment] ?? double.NaN));
-        return new(started.Plan.Hash, started.StartedAt, started.Price, nodes, undo, worst.Load, moved)
-        {
-            LoadSeconds = worst.Seconds,
-            UsualMillicores = segments.Sum(then.Present) * usual / Math.Max(1e-9, Weighted(then.Present)),
-            Queueing = Math.Clamp(worst.Rate / load.HarmAt(worst.Load), 1, SaturatedRate),
-        };
-    }
 
     private static IEnumerable<Reading> Readings(ClusterLoad load)
     {

@@ -11,6 +11,12 @@ internal readonly record struct PlanBasis(TimeSpan Ahead, bool IsMeasured)
     /// <inheritdoc cref="PlanningInput.IsUrgent"/>
     public bool IsUrgent { get; init; }
 
+    /// <summary>A person asked for it, so it takes measured load to last.</summary>
+    public bool IsRequested { get; init; }
+
+    /// <summary>It leaves overload after <see cref="Ahead"/> to a later plan.</summary>
+    public bool IsNear { get; init; }
+
     /// <summary>It empties the primaries of a scale-in, whatever their load is.</summary>
     public bool IsDrain { get; init; }
 }

@@ -30,6 +30,12 @@ internal enum FindingKind
     /// <summary>Co-accesses a second between shards.</summary>
     [JsonStringEnumMemberName("split-groups")]
     SplitGroups,
+
+    /// <summary>
+    /// The segments of a shard or node exceeded its limit in the last seven days. The values are the highest of those days.
+    /// </summary>
+    [JsonStringEnumMemberName("past-overload")]
+    PastOverload,
 }
 
 /// <summary>What a finding rests on.</summary>
@@ -42,7 +48,16 @@ internal enum FindingBasis
 
     [JsonStringEnumMemberName("measured")]
     Measured,
+
+    [JsonStringEnumMemberName("history")]
+    History,
 }
+
+/// <summary>How often a level was exceeded.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+/// <param name="Level">In the unit of its finding.</param>
+/// <param name="OfDays">The days of history, at most 7.</param>
+internal sealed record Recurrence(double Level, int Days, int OfDays);
 
 /// <summary>What a finding is about.</summary>
 /// <remarks>Persisted by name, append-only.</remarks>
@@ -99,6 +114,9 @@ internal sealed record PlanFinding(
 
     /// <summary>A node's present CPU utilisation, where the finding rests on it or begins now. The other values are estimates.</summary>
     public double? Measured { get; init; }
+
+    /// <summary>Set for a past overload.</summary>
+    public Recurrence? Recurrence { get; init; }
 
     /// <summary>The values are the load that a saturated node serves, and its demand may be higher.</summary>
     public bool IsLowerBound { get; init; }

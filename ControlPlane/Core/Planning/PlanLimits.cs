@@ -9,7 +9,10 @@ internal static class PlanLimits
     /// <summary>Five points: the least difference in load that counts. A plan has to lower a peak by this much.</summary>
     public const double Margin = 0.05;
 
-    /// <summary>The utilisation from which a node is full. Above it, measurement overrules the forecast.</summary>
+    /// <summary>The utilisation from which an overload is severe.</summary>
+    public const double Severe = 0.85;
+
+    /// <summary>The utilisation from which a node is full. No move takes a target above it.</summary>
     public const double Full = 0.9;
 
     /// <summary>The multiple of its limit that a likely load has to exceed to be a hot spot, unless it lasts.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
@@ -16,6 +17,9 @@ internal sealed record PastMove(SegmentId Segment, ShardId From, ShardId To, Dat
 {
     /// <summary>It was cancelled or failed, so the segment is still at its source. It rests all the same: what stood against the move may still do.</summary>
     public bool WasCancelled { get; init; }
+
+    /// <summary>Its plan was for an overload that no forecast showed.</summary>
+    public bool AnsweredMeasuredLoad { get; init; }
 }
 
 /// <summary>A transfer of leadership that is approved and not made yet. It counts as made.</summary>
@@ -57,13 +61,22 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     public bool AnswersMeasuredLoad => Scores.Reactive is not null || Scores.IsOverNow;
 
     /// <summary>
-    /// The plan relieves full nodes by the load that is served now, whatever is predicted. It may move a segment on during its cooldown or
-    /// its rollback window, but never back.
+    /// The plan relieves full nodes by measured load, whatever is predicted. It may move a segment on during its cooldown or its rollback
+    /// window, but never back.
     /// </summary>
     public bool IsUrgent { get; init; }
 
-    /// <summary>The time within which each move for a measured overload has to pay; null to judge moves by the whole outlook.</summary>
-    public double? ExpectedSeconds { get; init; }
+    /// <summary>With them, measured load is weighed by its age. Null for a requested plan, which takes that load to last an hour.</summary>
+    public EpisodeLog? Episodes { get; init; }
+
+    /// <summary>The CPU demand of the last days, see <see cref="PastLoad"/>; null if it is unknown.</summary>
+    public LoadField? History { get; init; }
+
+    /// <summary>When a person last rejected, stopped or reverted a plan. Overloads before that are no reason for another.</summary>
+    public DateTimeOffset DismissedAt { get; init; }
+
+    /// <summary>A predicted overload with less confidence is no reason for a move.</summary>
+    public double MinConfidence { get; init; }
 
     /// <summary>Moves that run or wait in approved plans.</summary>
     public IReadOnlyList<MoveUnderWay> UnderWay { get; init; } = [];
@@ -86,8 +99,8 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>Segments that must stay where they are.</summary>
     public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
 
-    /// <summary>The hot spots that this plan is not for. The resource is null for CPU.</summary>
-    public IReadOnlySet<(string Subject, NodeResource? Resource)> Held { get; init; } = new HashSet<(string, NodeResource?)>();
+    /// <summary>The names of the shards and nodes that this plan is for; null for all.</summary>
+    public IReadOnlySet<string>? Sources { get; init; }
 
     /// <summary>The most bytes that a node may receive, where that is less than its memory allows.</summary>
     public IReadOnlyDictionary<NodeId, double> MaxIncomingBytes { get; init; } = new Dictionary<NodeId, double>();
@@ -116,6 +129,9 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
 
     /// <summary>Overload from this time on is left to a scale-out.</summary>
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
+
+    /// <summary>Overload that is predicted from this time on is left to a later plan.</summary>
+    public DateTimeOffset PlannedUntil { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>Only these segments may move; null: all.</summary>
     public IReadOnlySet<SegmentId>? Only { get; init; }
@@ -154,10 +170,22 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     public PlanningInput ForFullNodes() => ForMeasuredLoad() with
     {
         IsUrgent = true,
-        Scores = Scores.Served?.Value ?? Scores,
         UnderWay = [.. UnderWay.Where(move => !move.HasArrived || Scores.Map.OwnerOf(move.Segment) != move.To)],
     };
 
     /// <summary>The same as a plan on this basis saw it.</summary>
-    public PlanningInput For(PlanBasis basis) => basis.IsUrgent ? ForFullNodes() : basis.IsMeasured ? ForMeasuredLoad() : this;
+    public PlanningInput For(PlanBasis basis)
+    {
+        var input = basis.IsRequested ? this with { Episodes = null } : this;
+        if (basis.IsUrgent)
+        {
+            return input.ForFullNodes();
+        }
+
+        return basis.IsMeasured ? input.ForMeasuredLoad() : input;
+    }
+
+    /// <summary>Whether the history is long enough to justify a plan for which no overload is due.</summary>
+    public bool HasEnoughHistory(PlanningOptions options) =>
+        options.RebalanceAfterHours > 0 && History?.Spans.Sum(span => span.TotalHours) >= Math.Min(options.RebalanceAfterHours, 24 * (PastLoad.Days - 1));
 }

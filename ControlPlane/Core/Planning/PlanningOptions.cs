@@ -12,10 +12,7 @@ internal sealed record PlanningOptions
     /// <summary>Minimum benefit of a plan: the minutes of overload that it ends, or eases by at least five points.</summary>
     public double MinGainMinutes { get; init; } = 5;
 
-    /// <summary>
-    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more. Without a forecast a
-    /// fiftieth is enough.
-    /// </summary>
+    /// <summary>Scales the price of every move: with 20, a move has to save twice as much harm as with 10.</summary>
     public double MinReliefPerCopy { get; init; } = 10;
 
     /// <summary>
@@ -43,7 +40,7 @@ internal sealed record PlanningOptions
     /// </summary>
     public double MinReliefPerSteering { get; init; } = 0.008;
 
-    /// <summary>Adverse change in a shard's predicted peak that makes a plan stale, as a ratio of that peak or of the sharding threshold, whichever is higher.</summary>
+    /// <summary>Adverse change in a shard's predicted peak that makes a plan stale once it has lost its value, as a ratio of that peak or of the sharding threshold, whichever is higher.</summary>
     public double ForecastTolerance { get; init; } = 0.35;
 
     /// <summary>Assumed copy rate of a node, also for new replicas, per real second.</summary>
@@ -66,15 +63,13 @@ internal sealed record PlanningOptions
     /// </summary>
     public int ExactAssignments { get; init; } = 20_000_000;
 
-    /// <summary>Plan the next two hours first. If false, always plan for the whole horizon.</summary>
+    /// <summary>Predicted overload in the next two hours weighs more than later overload. If false, all of the horizon weighs as much.</summary>
     public bool SoonFirst { get; init; } = true;
 
-    /// <summary>How much better a new plan must be to replace a waiting one, in overload or in split co-access groups, 0..1.</summary>
-    public double ReplaceGain { get; init; } = 0.2;
+    /// <summary>A new plan replaces a waiting one that falls short of its value by more than this share, 0..1.</summary>
+    public double ReplaceGain { get; init; } = 0.4;
 
-    /// <summary>
-    /// How long imbalance or split co-access groups must persist before a low-priority plan is proposed, 0..720. 0 disables such plans.
-    /// </summary>
+    /// <summary>The history that a plan for past overloads or for split co-access groups needs, 0..720. 0 disables such plans.</summary>
     public double RebalanceAfterHours { get; init; } = 6;
 
     /// <summary>Rejected candidate moves that a result lists.</summary>
@@ -126,7 +121,7 @@ internal sealed record PlanningOptions
 
         if (RebalanceAfterHours is not (>= 0 and <= 720))
         {
-            problems.Add($"Planning:RebalanceAfterHours is {RebalanceAfterHours}; it must be 0..720 (0 disables low-priority plans).");
+            problems.Add($"Planning:RebalanceAfterHours is {RebalanceAfterHours}; it must be 0..720 (0 disables plans for past overloads and split groups).");
         }
 
         if (ReplaceGain is not (>= 0 and <= 1))

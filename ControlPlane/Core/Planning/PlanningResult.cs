@@ -83,6 +83,9 @@ internal sealed record PlanningResult(
 
     public PlanBasis Basis { get; init; } = PlanBasis.Forecast;
 
+    /// <summary>The harm that a plan for load saves, less its price, in slow seconds.</summary>
+    public double Value { get; init; }
+
     /// <summary>The number of candidates that the search tried.</summary>
     public int Evaluations { get; init; }
 

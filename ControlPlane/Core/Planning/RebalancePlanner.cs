@@ -2,13 +2,13 @@ using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Goals;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Planning;
 
 /// <summary>
-/// Low-priority plans for a healthy cluster with no overload ahead. They even out node load or, failing that, reunite split co-access
-/// groups, and start in the next trough.
+/// Low-priority plans, which reunite split co-access groups while no overload needs a plan. They start in the next trough.
 /// </summary>
 internal static class RebalancePlanner
 {
@@ -17,10 +17,7 @@ internal static class RebalancePlanner
     /// <summary>Why such a plan ends when a limit is at stake.</summary>
     public const string GivesWay = "a hot spot takes priority";
 
-    /// <summary>Whether the cluster is imbalanced or splits co-access groups, and has nothing more urgent. Cheap beside a plan.</summary>
-    /// <param name="isWatched">The previous check said yes, so the lower marks apply.</param>
-    public static bool IsNeeded(PlanningInput input, bool isWatched) =>
-        Calm(input) is { } placement && (BalanceGoal.IsNeeded(placement, isWatched) || CoAccessGoal.IsNeeded(placement, isWatched));
+    private static readonly TimeSpan PauseAfterDismissal = TimeSpan.FromDays(7);
 
     /// <summary>Whether a shard or node exceeds its limit, or is likely to.</summary>
     public static bool HasHotSpot(Evaluation placement) =>
@@ -29,25 +26,15 @@ internal static class RebalancePlanner
     /// <summary>The plan; null if none is needed, none has the minimum benefit, or the forecast shows no trough outside a freeze.</summary>
     public static PlanningResult? Run(PlanningInput input, PlanningOptions options)
     {
-        if (Calm(input) is not { } before || Schedule.Trough(before) is not { } start)
+        if (input.Links.Count == 0 || !input.HasEnoughHistory(options) || input.Now - input.DismissedAt < PauseAfterDismissal
+            || Calm(input) is not { } before || !CoAccessGoal.IsNeeded(before) || Schedule.Trough(before) is not { } start)
         {
             return null;
         }
 
-        Evaluation? Reach(bool isNeeded, Action<LocalSearch> goal, Func<Evaluation, double> gain)
-        {
-            var search = new LocalSearch(before, options);
-            if (isNeeded)
-            {
-                goal(search);
-            }
-
-            return gain(search.Current) >= 1 ? search.Current : null;
-        }
-
-        var after = Reach(BalanceGoal.IsNeeded(before, isWatched: true), BalanceGoal.Pursue, BalanceGoal.Gain)
-            ?? Reach(CoAccessGoal.IsNeeded(before, isWatched: true), CoAccessGoal.Pursue, CoAccessGoal.Gain);
-        return after is null ? null : Report(after, start, options);
+        var search = new LocalSearch(before, options);
+        CoAccessGoal.Pursue(search, Valuation.Of(before, options));
+        return CoAccessGoal.Gain(search.Current) >= 1 ? Report(search.Current, start, options) : null;
     }
 
     /// <summary>A part of such a plan, with the same start; null if nothing is left of it.</summary>
@@ -57,18 +44,12 @@ internal static class RebalancePlanner
             ? Report(after, StartOf(whole) > input.Now ? StartOf(whole) : input.Now, options)
             : null;
 
-    /// <summary>Why a waiting plan is withdrawn; null while it keeps half the minimum benefit and no limit is at stake.</summary>
+    /// <summary>Why a waiting plan is withdrawn; null while it has a benefit and no limit is at stake.</summary>
     public static Withdrawal? WhyWithdrawn(Plan waiting, PlanningInput input, PlanningOptions options)
     {
-        var before = Evaluation.Of(input);
-        if (HasHotSpot(before))
+        if (HasHotSpot(Evaluation.Of(input)))
         {
             return Withdrawal.GivesWay;
-        }
-
-        if (input.Now > StartOf(waiting) + Schedule.Notice)
-        {
-            return Withdrawal.MissedTrough;
         }
 
         // Current load says nothing about the day's peaks.
@@ -77,10 +58,14 @@ internal static class RebalancePlanner
             return null;
         }
 
+        var after = Valuation.Of(waiting, input, options);
+        if (!StandingPlan.IsAllowed(waiting, after.Placement, options) || after.Saved < -after.Price)
+        {
+            return Withdrawal.NoLongerPossible;
+        }
+
         // Co-access rates follow the current traffic, which is lowest just when the plan is due: any saving counts.
-        return WaitingPlan.TryApply(waiting, before, before.Model.Field.StepCount, options) is not { } after
-            ? Withdrawal.NoLongerPossible
-            : BalanceGoal.Gain(after) >= 0.5 || CoAccessGoal.Gain(after) > 0 ? null : Withdrawal.BenefitTooSmall;
+        return CoAccessGoal.Gain(after.Placement) > 0 ? null : Withdrawal.BenefitTooSmall;
     }
 
     // Null unless there is a forecast, no hot spot, and no change to the cluster in progress.
@@ -100,10 +85,9 @@ internal static class RebalancePlanner
     private static PlanningResult Report(Evaluation after, DateTimeOffset start, PlanningOptions options)
     {
         var result = new PlanReport(after, after.Model.Field.StepCount, options).WithPlan(Kind, Schedule.At(after, start));
-        var regroups = !(BalanceGoal.Gain(after) >= 1) && CoAccessGoal.Gain(after) > 0;
         return result with
         {
-            Findings = [regroups ? Diagnosis.SplitGroups(after) : Diagnosis.Imbalance(after), .. result.Findings],
+            Findings = [Diagnosis.SplitGroups(after), .. result.Findings],
             Basis = new PlanBasis(TimeSpan.FromDays(1), IsMeasured: false),
         };
     }

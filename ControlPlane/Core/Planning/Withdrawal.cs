@@ -9,7 +9,6 @@ internal enum Withdrawal
     /// <summary>It has low priority, and a limit is at stake.</summary>
     GivesWay,
 
-    MissedTrough,
     NoLongerPossible,
     BenefitTooSmall,
 }

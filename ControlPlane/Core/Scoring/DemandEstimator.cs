@@ -52,12 +52,8 @@ internal sealed class DemandEstimator
         return (Corrected(measured, mayRaise: measured.Window is not { IsComplete: false }), measured);
     }
 
-    /// <summary>The load that is served now, as if it lasted. Only a segment that was not measured keeps its expected load.</summary>
-    public Outlook Served(Outlook expected)
-    {
-        var field = Flat((role, segment) => input.Measured.Unbatched(role, segment) ?? expected.Field.Means(role, segment)[0]);
-        return AddResources(new Outlook(field, gap, [.. input.Map.Shards.Select(shard => shard.Id)], expected.Trust, []));
-    }
+    /// <summary>The forecast without the load that it did not foresee. The planner weighs that load by its age.</summary>
+    public Outlook Foreseen() => Corrected(input.Measured, mayRaise: false);
 
     /// <summary>The next five minutes, for leader balancing.</summary>
     public Nowcast NextMinutes() => Nowcast.Of(input, options.ForecastMaxAgeMinutes);

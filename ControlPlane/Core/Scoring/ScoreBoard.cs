@@ -40,8 +40,8 @@ internal sealed record ScoreBoard(
     /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
     public Nowcast? Nowcast { get; init; }
 
-    /// <summary>The scores of <see cref="DemandEstimator.Served"/>; null in those themselves, and in scores that are only shown.</summary>
-    public Lazy<ScoreBoard>? Served { get; init; }
+    /// <summary><see cref="DemandEstimator.Foreseen"/>; null if no measurement has raised the outlook.</summary>
+    public Lazy<Outlook>? Foreseen { get; init; }
 
     public MeasuredLoad Measured { get; init; } = new([], []);
 

@@ -42,8 +42,8 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>Most of its CPU belongs to no key.</summary>
     public bool IsMostlyKeyless { get; init; }
 
-    /// <summary>No plan relieves its CPU or network, since moves would not help, or nobody knows which would.</summary>
-    public bool KeepsSlots => IsMostlyKeyless || Split is LoadSplit.Guess or LoadSplit.Learning;
+    /// <summary>No plan relieves its CPU or network, since nobody knows which moves would help.</summary>
+    public bool KeepsSlots => Split is LoadSplit.Guess or LoadSplit.Learning;
 
     /// <summary>It was throttled below its stated capacity, so it is no target.</summary>
     public bool IsThrottled { get; init; }

@@ -21,7 +21,7 @@ internal static class Scorer
         return Board(input, options, outlook) with
         {
             Nowcast = nowcast,
-            Served = new(() => Board(input, options, estimator.Served(outlook)) with { Nowcast = nowcast }),
+            Foreseen = outlook.Raised.Count > 0 ? new(estimator.Foreseen) : null,
             SustainedView = input.Measured.Window is null && !input.Measured.Saturated.Contains(true) ? null : new(Sustained),
         };
     }

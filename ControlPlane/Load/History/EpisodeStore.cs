@@ -23,7 +23,7 @@ internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> dat
     public async Task UpdateAsync(Func<EpisodeLog, EpisodeLog> next, CancellationToken cancellation)
     {
         log = next(saved is null ? saved = await LoadAsync(cancellation) : log);
-        if (!log.HasNewsSince(saved) && log.Remedies.Select(Verdict).SequenceEqual(saved.Remedies.Select(Verdict)))
+        if (!log.HasNewsSince(saved))
         {
             return;
         }
@@ -36,8 +36,6 @@ internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> dat
         saved = log;
     }
 
-    private static (string, RemedyState) Verdict(Remedy remedy) => (remedy.Plan, remedy.State);
-
     private async Task<EpisodeLog> LoadAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
@@ -45,7 +43,7 @@ internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> dat
         try
         {
             return JsonSerializer.Deserialize<EpisodeLog>(row?.Value ?? "null", JsonSerializerOptions.Web)
-                is { Episodes: not null, Remedies: not null } stored ? stored : EpisodeLog.Empty;
+                is { Episodes: not null } stored ? stored : EpisodeLog.Empty;
         }
         catch (JsonException e)
         {

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -50,14 +51,14 @@ internal sealed class PlanCheck(
         var board = scores.Current;
         if (plan.Findings.Basis is { IsUrgent: true } && board is not null)
         {
-            var urgent = new PlanningInput(board.MadeAt, board, []) { UnderWay = underWay }.ForFullNodes();
-            (board, underWay) = (urgent.Scores, urgent.UnderWay);
+            underWay = new PlanningInput(board.MadeAt, board, []) { UnderWay = underWay }.ForFullNodes().UnderWay;
         }
 
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
         // Measured load changes with every poll. The rollout judges such a plan by whether it still helps.
-        var peaks = board is not null && !plan.IsForMeasuredLoad && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? PlanPreconditionCheck.ShardPeaks(board, [.. MovedSince(board), .. underWay]) : new Dictionary<ShardId, double>();
+        var peaks = board is not null && !plan.IsForMeasuredLoad && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive)
+            && !await IsUsefulAsync(plan, board, underWay, cancellation) ? PlanPreconditionCheck.ShardPeaks(board, [.. MovedSince(board), .. underWay]) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
 
         // A drain cannot wait for a manual plan.
@@ -115,16 +116,28 @@ internal sealed class PlanCheck(
         if (looked.Plan != plan.Id || (looked.Left != left.Count && !IsScaleIn(plan)) || !ReferenceEquals(looked.Scores, board))
         {
             var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
-            var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])
+            MoveUnderWay[] underWay = [.. MovedSince(board), .. await inputs.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))];
+            var input = await inputs.ForReviewAsync(board, underWay, cancellation) with
             {
-                UnderWay = [.. MovedSince(board), .. await inputs.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
                 Constraints = inputs.ConstraintsOf(null),
                 TransfersUnderWay = [.. plan.Plan.Transfers.Where(t => begun.Contains(t.Number)).Select(t => new TransferUnderWay(t.Shard, t.To)), .. TransferredSince(board)],
             };
-            looked = (plan.Id, left.Count, board, SecondLook.At(input, settings.Now.Planning, plan.Plan, left, plan.Findings.Basis ?? PlanBasis.Forecast));
+            looked = (plan.Id, left.Count, board, MoveReview.Of(input, settings.Now.Planning, plan.Plan, left, plan.Findings.Basis ?? PlanBasis.Forecast));
         }
 
         return looked.Found.GetValueOrDefault(number);
+    }
+
+    // A plan that keeps its value outlives a change of the forecast.
+    private async Task<bool> IsUsefulAsync(StoredPlan plan, ScoreBoard board, IReadOnlyList<MoveUnderWay> underWay, CancellationToken cancellation)
+    {
+        if (plan.Plan.Kind is not (Planner.Predictive or Planner.Reactive))
+        {
+            return false;
+        }
+
+        var input = await inputs.ForReviewAsync(board, [.. MovedSince(board), .. underWay], cancellation);
+        return StandingPlan.IsUseful(Valuation.Of(plan.Plan, input.For(plan.Findings.Basis ?? PlanBasis.Forecast), settings.Now.Planning));
     }
 
     private static bool IsScaleIn(StoredPlan plan) => plan.Findings is { PartOf: not null, Basis.IsDrain: true };

@@ -14,7 +14,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <see cref="ControlTrigger"/> says that it is due.
 /// </summary>
 internal sealed partial class PlanJob(
-    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanningInputs inputs, PlanDesk desk, PlanCheck check,
+    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanDesk desk, PlanCheck check,
     SteeringDesk steering, PromiseMonitor promises, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log,
     EpisodeMonitor episodes, ForecastJob forecaster) : BackgroundService
 {
@@ -29,7 +29,6 @@ internal sealed partial class PlanJob(
     /// <summary>Real time. A node that never reports must not stop the planner.</summary>
     private static readonly TimeSpan FirstReportsWithin = TimeSpan.FromMinutes(1);
 
-    private readonly RebalanceWatch rebalancing = new(maker, inputs, plans, settings, clock);
     private readonly MovePins pins = new(plans, settings);
     private PlanSignals? seen;
     private DateTimeOffset? ranAt;
@@ -115,12 +114,6 @@ internal sealed partial class PlanJob(
         {
             await MaybeApproveAsync(id, verdict, stopping);
         }
-
-        // A policy schedules a low-priority plan whole, and only when it is new: an operator who unschedules it is not overruled.
-        if (await rebalancing.CheckAsync(stopping) is { } lowPriority)
-        {
-            await MaybeApproveAsync(lowPriority, null, stopping);
-        }
     }
 
     // After a restart, the planner would withdraw a proposed plan whose nodes look idle.
@@ -146,10 +139,9 @@ internal sealed partial class PlanJob(
     }
 
     // In its own time: what the policy was asked about is when each move begins.
-    private async Task MaybeApproveAsync(string id, AutoApplyVerdict? given, CancellationToken stopping)
+    private async Task MaybeApproveAsync(string id, AutoApplyVerdict verdict, CancellationToken stopping)
     {
-        if (await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan
-            && (given ?? AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow())) is { Approves: true } verdict)
+        if (await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan)
         {
             await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, StoredPlan.PolicyPrefix + verdict.Policy, verdict.Verdict, stopping);
         }

@@ -44,10 +44,6 @@ internal sealed class PlanMaker(
             ? (id, verdict)
             : null;
 
-    /// <summary>Proposes a low-priority plan and returns its id; null if none is worthwhile, or another plan is open.</summary>
-    public async Task<string?> RebalanceAsync(Actor by, CancellationToken cancellation) =>
-        await RunAsync(PlanOccasion.Rebalance, by, null, null, cancellation) is (var outcome, PlanDecision.Propose) ? outcome.Id : null;
-
     /// <summary>Keeps the plan of the given moves and transfers, with what it would do now, in the place of the plan that it was made from. Id of the outcome is the new plan's.</summary>
     /// <param name="headline">The first sentence of its reason.</param>
     public Task<Outcome> MakeFromAsync(

@@ -106,7 +106,8 @@ internal static class PlanQueries
         {
             if (plan.Plan.Moves.ElementAtOrDefault(number - 1) is { } move)
             {
-                moves.Add(new PastMove(move.Segment, move.From, move.To, at) { WasCancelled = !isDone });
+                moves.Add(new PastMove(move.Segment, move.From, move.To, at) { WasCancelled = !isDone,
+                    AnsweredMeasuredLoad = plan.IsForMeasuredLoad });
             }
             else if (isDone && plan.Plan.TransferOf(number) is { } transfer)
             {
@@ -115,6 +116,16 @@ internal static class PlanQueries
         }
 
         return (moves, transfers);
+    }
+
+    /// <summary>When a person last rejected, stopped or reverted a plan of the planner's; the default if nobody has.</summary>
+    public static async Task<DateTimeOffset> DismissedAtAsync(this PlanStore plans, CancellationToken cancellation)
+    {
+        var recent = await plans.ListAsync(cancellation);
+        var own = recent.Where(plan => plan.Plan.Kind is Planner.Predictive or Planner.Reactive or RebalancePlanner.Kind).ToList();
+        var refused = own.SelectMany(plan => plan.Decisions).Where(entry => entry.State is PlanState.Rejected or PlanState.Halted);
+        var reverts = recent.Where(plan => own.Exists(reverted => reverted.Id == plan.Reverts)).Select(plan => plan.Approval);
+        return refused.Concat(reverts.OfType<PlanLogEntry>()).Select(entry => entry.At).DefaultIfEmpty().Max();
     }
 
     private static TransferCause CauseOf(StoredPlan plan) => plan switch

@@ -20,7 +20,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Gathers the planner's input from the cluster, the scores, the settings and the stored plans.</summary>
 internal sealed class PlanningInputs(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
-    ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes, CurrentFindings current)
+    ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes, CurrentFindings current,
+    PastLoadKeeper history)
 {
     /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
     public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)
@@ -63,6 +64,8 @@ internal sealed class PlanningInputs(
             TransfersUnderWay = await TransfersUnderWayAsync(cancellation),
             Past = [.. past.Moves, .. ClusterMoves.RolledBack(state.Migrations, since, clock.ToModel)],
             PastTransfers = past.Transfers,
+            History = await history.ReadAsync(board, cancellation),
+            DismissedAt = await plans.DismissedAtAsync(cancellation),
             ReplicasChanging = state.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
                 .Select(c => c.Group.Shard).ToHashSet(),
             Excluded = state.Draining.ToHashSet(),
@@ -81,6 +84,16 @@ internal sealed class PlanningInputs(
             ClockFactor = clock.CurrentFactor,
         };
     }
+
+    /// <summary>What a plan that exists is valued by, without the rules.</summary>
+    public async Task<PlanningInput> ForReviewAsync(ScoreBoard board, IReadOnlyList<MoveUnderWay> underWay,
+        CancellationToken cancellation) =>
+        new(board.MadeAt, board, new long[board.Map.SegmentCount])
+        {
+            UnderWay = underWay,
+            History = await history.ReadAsync(board, cancellation),
+            Episodes = episodes.Log,
+        };
 
     /// <summary>Null until the cluster was measured.</summary>
     /// <param name="but">The manual plan that is checked again; null for a new one.</param>

@@ -89,8 +89,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     private static string Cause(PromiseState state) =>
         state.Promise.ClearedBy is null ? "the cause has changed" : "approved a later plan for the node";
 
-    /// <summary>Only for the caller of <see cref="UpdateAsync"/>.</summary>
-    public async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
+    private async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
     {
         if (plans.Version is var version && version != known.Version)
         {

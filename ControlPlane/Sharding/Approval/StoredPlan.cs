@@ -30,6 +30,9 @@ internal sealed record StoredPlan(
     public bool IsForMeasuredLoad => Plan.Kind is Planner.Predictive or Planner.Reactive
         && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
 
+    /// <summary>It guards against overloads of the last days, and none is due.</summary>
+    public bool IsPrecaution => Findings.Causes is [{ Basis: FindingBasis.History }, ..];
+
     public bool IsManual => Plan.Kind == PlanKinds.Manual;
 
     /// <summary>Its history without the rollout's entries. A hold repeats the plan's state, but decides nothing.</summary>
@@ -106,7 +109,8 @@ internal sealed record StoredPlan(
 
     public bool IsScheduledByPolicy(DateTimeOffset now) => State == PlanState.Scheduled && StartAt > now && ApprovedByPolicy is not null;
 
-    public OpenPlan AsOpen(DateTimeOffset now) => new(Id, State, Plan, IsScheduledByPolicy(now));
+    public OpenPlan AsOpen(DateTimeOffset now) =>
+        new(Id, State, Plan, IsScheduledByPolicy(now)) { Basis = Findings.Basis ?? PlanBasis.Forecast, IsPrecaution = IsPrecaution };
 
     /// <summary>Changes with every change of state.</summary>
     public string Etag => $"\"{Id[..8]}-{Version}\"";

@@ -108,7 +108,7 @@ internal sealed partial class ConditionReader(
         var settled = clock.Ago(Settling);
         var current = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled)).ToList();
         var acting = current.Where(plan => plan.State != PlanState.Failed);
-        var relief = new Relief([.. acting], state, scores.Options.ComfortZone) { IsGrowthPlanned = scaling.GrowthAt is not null };
+        var relief = new Relief([.. acting], state, scores.Options.ComfortZone) { GrowthAt = scaling.GrowthAt };
         var report = capacity.Latest;
         var ofSize = PlanConditions.OfGrowth(report).Append(PlanConditions.OfShortage(report)).OfType<Condition>();
         return
@@ -118,7 +118,7 @@ internal sealed partial class ConditionReader(
             .. known.Where(plan => PlanStates.Going.Contains(plan.State))
                 .Select(plan => PlanConditions.OfUnrelieved(plan, findings.EtaOf(plan), state, clock.GetUtcNow())).OfType<Condition>(),
             .. current.Where(plan => plan.State == PlanState.Failed).Select(_ => AdvisoryConditions.OfFailedPlan()),
-            .. relief.IsGrowthPlanned || relief.IsGrowing ? [] : ofSize,
+            .. relief.GrowthAt is not null || relief.IsGrowing ? [] : ofSize,
         ];
     }
 

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
@@ -11,6 +12,8 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 /// <summary>What keeps a plan, or one of its actions, from beginning: for now, or for good.</summary>
 internal sealed partial class RolloutDriver
 {
+    private static readonly TimeSpan LongestPostponement = TimeSpan.FromMinutes(5);
+
     /// <summary>Why the cluster is not ready for a plan that the gate lets pass; null if it is.</summary>
     private PlanWait? WhyNotReady(StoredPlan plan)
     {
@@ -127,12 +130,16 @@ internal sealed partial class RolloutDriver
             return true;
         }
 
-        if (!isDue || await check.ObjectionAsync(plan, row.Number, cancellation) is not { } objection)
+        if (!isDue || await check.ObjectionAsync(plan, row.Number, cancellation) is not { } objection || IsPostponed(plan, row, objection))
         {
             return false;
         }
 
-        await EndAsync(plan, row, $"{(objection.IsNeedless ? MoveOutcome.NotNeeded : MoveOutcome.Dropped)}: {objection.Reason}", cancellation);
+        await EndAsync(plan, row, $"{(objection.Kind == ObjectionKind.Needless ? MoveOutcome.NotNeeded : MoveOutcome.Dropped)}: {objection.Reason}", cancellation);
         return true;
     }
+
+    // A plan that waited without end would keep others from relieving its source.
+    private bool IsPostponed(StoredPlan plan, PlanMoveRow row, Objection objection) => objection.Kind == ObjectionKind.TargetBusy
+        && clock.GetUtcNow() - new[] { plan.Log.Last(entry => entry.State == PlanState.Running).At, plan.OwnStartOf(row) }.Max() < LongestPostponement;
 }

@@ -166,6 +166,7 @@ internal sealed partial class RolloutDriver(
         var replacing = plan.Moves.Count(m => m.Outcome is null && m.MigrationId != 0 && plan.Plan.ReplacementOf(m.Number) is not null);
 
         var begins = new List<PlanMoveRow>();
+        PlanWait? postponed = null;
 
         // The cheapest first: the moves were planned for the leaders that there are then.
         var leading = plan.Moves.Any(m => m.Outcome is null && plan.Plan.TransferOf(m.Number) is not null);
@@ -179,6 +180,11 @@ internal sealed partial class RolloutDriver(
             if (row is { StartedAt: null, MigrationId: 0 } && !known.ContainsKey(row.Number) && await SpareAsync(plan, row, start, isDue, cancellation))
             {
                 continue;
+            }
+
+            if (isDue && row is { StartedAt: null, MigrationId: 0 } && await check.ObjectionAsync(plan, row.Number, cancellation) is { } busy)
+            {
+                (isDue, postponed) = (false, new PlanWait(PlanWaitKind.TargetBusy, busy.Reason));
             }
 
             if (plan.Plan.TransferOf(row.Number) is { } transfer)
@@ -217,7 +223,7 @@ internal sealed partial class RolloutDriver(
         await StartAsync(plan, begins, cancellation);
         if (held is null && plan.Plan.Resize is null)
         {
-            await plans.SetWaitAsync(plan, retries.WaitOf(plan.Id) ?? IdleRollout.Why(plan, state, clock.GetUtcNow()), cancellation);
+            await plans.SetWaitAsync(plan, retries.WaitOf(plan.Id) ?? postponed ?? IdleRollout.Why(plan, state, clock.GetUtcNow()), cancellation);
         }
 
         // The driver of resizes ends those.

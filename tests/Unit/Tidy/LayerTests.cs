@@ -13,7 +13,7 @@ public sealed class LayerTests
         ["ControlPlane"] =
         [
             "Platform.Runtime", "Platform.Data", "Platform.Election", "Platform.Tables", "Platform.QueryLogs",
-            "Core.Forecasting", "Core.Scoring", "Core.Planning", "Core.Episodes", "Core.Capacity", "Core.Patterns",
+            "Core.Forecasting", "Core.Scoring", "Core.Episodes", "Core.Planning", "Core.Capacity", "Core.Patterns",
             "Contracts", "Contracts.Fleet",
             "Administration.Audit", "Administration.Identity", "Administration.Settings",
             "Load.History", "Load.Intake", "Load.KeyGroups", "Load.Clients", "Load.AccessLog", "Load.Import", "Load.Prometheus",

@@ -13,15 +13,19 @@ internal static class LoadVerifier
         var board = input.Scores;
         int[] steps = [.. Enumerable.Range(0, board.Field.StepCount).Where(k => !(board.Field.Starts[k] >= result.PlannedUntil))];
         var loads = Loads(input, null, steps).Zip(Loads(input, plan, steps), (before, after) => (Before: before, After: after)).ToList();
-        foreach (var (before, after) in loads)
+        // A full node may use room that is measured, whatever is predicted. The past is no part of the outlook.
+        var isFull = board.Members.Any(node => node.IsSaturated)
+            || loads.Exists(l => l.Before.IsNode && l.Before.Scores[0] > PlanLimits.Full * l.Before.Capacity);
+        var isForPast = result.Findings.Any(finding => finding.Basis == FindingBasis.History);
+        foreach (var (before, after) in loads.Where(_ => !isFull && !isForPast))
         {
-            // A target may exceed its limit to relieve a hotter subject of its kind, but a node exceeds 90 % only in the predicted
-            // steps, and only to relieve one that would be saturated.
+            // A target may exceed its limit to relieve a hotter subject of its kind, but a node exceeds 90 % only to relieve one that
+            // would be saturated.
             var hottest = loads.Select(l => l.Before).Where(other => !before.IsNode || (other.IsNode && other.Resource == before.Resource))
                 .Max(other => other.Scores.Max() / other.Capacity);
-            double Allowed(int step) => Math.Max(before.Limit, before.Capacity
-                * Math.Min(hottest - PlanLimits.Margin, before.IsNode && (step == 0 || hottest <= 1) ? PlanLimits.Full : double.MaxValue));
-            foreach (var k in steps.Where(k => after.Scores[k] > (Math.Max(Allowed(k), before.Scores[k]) * (1 + 1e-5)) + 1e-3))
+            var allowed = Math.Max(before.Limit, before.Capacity
+                * Math.Min(hottest - PlanLimits.Margin, before.IsNode && hottest <= 1 ? PlanLimits.Full : double.MaxValue));
+            foreach (var k in steps.Where(k => after.Scores[k] > (Math.Max(allowed, before.Scores[k]) * (1 + 1e-5)) + 1e-3))
             {
                 yield return $"the plan pushes {before.Name} from {before.Scores[k]:0.###} to {after.Scores[k]:0.###} "
                     + $"in step {k}, limit {before.Limit:0.###}";
@@ -38,7 +42,7 @@ internal static class LoadVerifier
         }
 
         if (!loads.Exists(l => l.Before.Scores.Max() - l.After.Scores.Max() >= 0.0499 * l.Before.Capacity)
-            && plan.Kind != RebalancePlanner.Kind)
+            && plan.Kind != RebalancePlanner.Kind && !isForPast && !result.Basis.IsUrgent)
         {
             yield return "the plan lowers no peak by five points";
         }

@@ -38,19 +38,6 @@ internal static class Diagnosis
                 ? Of(placement, busiest, steps)
                 : null;
 
-    public static PlanFinding Imbalance(Evaluation after)
-    {
-        var (model, steps) = (after.Model, after.Model.Field.StepCount);
-        var busiest = model.Resources.Select(resources => resources[0]).MaxBy(cpu => after.Baseline.Peak(cpu, steps) / cpu.Limit)!;
-        var (mean, peak) = (Benefit.Utilisation(after.Baseline, steps).Mean, Benefit.Utilisation(after, steps).Peak);
-        return Of(after, busiest, steps) with
-        {
-            Kind = FindingKind.Imbalance,
-            Limit = double.MaxNumber(0, mean),
-            After = double.MaxNumber(0, peak),
-        };
-    }
-
     public static PlanFinding SplitGroups(Evaluation after) => new(
         FindingKind.SplitGroups, SubjectKind.Cluster, "", FindingResource.Network, after.Model.Input.Now, after.Model.Input.Now, 0,
         Benefit.CrossShardRate(after.Baseline), Benefit.CrossShardRate(after), FindingBasis.Measured);
@@ -75,7 +62,6 @@ internal static class Diagnosis
         {
             Measured = (isMeasured || first == 0) && subject is { IsNode: true, Resource: null }
                 ? model.Members[subject.Owner].Use?.CpuMillicores / unit : null,
-            IsLowerBound = kind == FindingKind.Saturation && model.Input.IsUrgent,
             FullAt = subject.Resource != NodeResource.Memory ? null
                 : board.Resources.FirstOrDefault(
                     course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,

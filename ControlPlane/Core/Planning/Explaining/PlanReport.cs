@@ -14,7 +14,8 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
     private readonly ClusterModel model = after.Model;
     private readonly PlanningInput input = after.Model.Input;
 
-    public PlanningResult WithPlan(string kind, Schedule schedule)
+    /// <param name="revise">Replaces the cause that the outlook gives an action.</param>
+    public PlanningResult WithPlan(string kind, Schedule schedule, Func<Change, ActionCause, ActionCause>? revise = null)
     {
         List<Change> transfers = [.. after.Changes.Where(change => change.IsTransfer)];
         List<Change> moves = [.. after.Changes.Where(change => !change.IsTransfer)];
@@ -41,7 +42,8 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
                     schedule.Starts[transfer] > input.Now ? schedule.Starts[transfer] : null)),
             ]);
         List<Change> actions = [.. moves, .. transfers];
-        return Result(plan, schedule) with { Causes = [.. actions.Select(action => CauseOf(action, actions, rules))] };
+        revise ??= (_, cause) => cause;
+        return Result(plan, schedule) with { Causes = [.. actions.Select(action => revise(action, CauseOf(action, actions, rules)))] };
     }
 
     /// <param name="attempt">The best placement that the search found.</param>
@@ -76,7 +78,10 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         {
             Findings = findings,
             PlannedUntil = end,
-            Basis = new PlanBasis(ahead - input.Now, input.AnswersMeasuredLoad) { IsUrgent = input.IsUrgent },
+            Basis = new PlanBasis(ahead - input.Now, input.AnswersMeasuredLoad)
+            {
+                IsUrgent = input.IsUrgent, IsRequested = input.Episodes is null, IsNear = input.PlannedUntil < DateTimeOffset.MaxValue,
+            },
         };
     }
 

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -7,7 +8,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Core.Planning.Explaining;
 
 /// <summary>Says why the heaviest segments and shards of each hot spot stay where they are.</summary>
-internal sealed class Refusals(LocalSearch search, int steps)
+internal sealed class Refusals(LocalSearch search, Valuation value, int steps)
 {
     private const int PerHotSpot = 8;
     private const int Targets = 32;
@@ -18,10 +19,12 @@ internal sealed class Refusals(LocalSearch search, int steps)
     private readonly Objective objective = Objective.ForOverload(steps, search.Options);
 
     /// <summary>Adds the refusals. If the result has no plan, the search's changes are taken back first.</summary>
-    public static PlanningResult AddTo(PlanningResult result, LocalSearch search, int steps)
+    public static PlanningResult AddTo(PlanningResult result, LocalSearch search, Valuation found)
     {
-        search.Current = result.Plan is null ? search.Current.Baseline : search.Current;
-        var (refusals, limit) = (new Refusals(search, steps), search.Options.MaxRefusals);
+        var value = result.Plan is null ? found.Baseline : found;
+        var steps = search.Model.Field.StepsBefore(result.PlannedUntil ?? DateTimeOffset.MaxValue);
+        search.Current = value.Placement;
+        var (refusals, limit) = (new Refusals(search, value, steps), search.Options.MaxRefusals);
         var hot = limit > 0
             ? search.Current.Baseline.HotSpots(steps).Where(s => Diagnosis.IsAsked(search.Current.Baseline, s)).ToList()
             : [];
@@ -112,7 +115,7 @@ internal sealed class Refusals(LocalSearch search, int steps)
     private string WhyNotTaken(Subject source, Change[] changes, Effect effect) =>
         effect.Harm is { } harm ? Words.WouldReach(harm, input.Now)
         : effect.Gain <= 1e-6 ? $"would not offload {source.Name}, or would only shift its overload"
-        : !changes[0].IsTransfer && search.Try(changes, objective with { GainsAtMean = true }).Gain <= search.Price.Of(placement, changes)
+        : !changes[0].IsTransfer && value.Try(changes).Saved <= search.Price.Of(placement, changes)
         ? $"benefit too small to justify copying {Words.Bytes(changes.Sum(move => input.SegmentBytes[move.Item]))}"
         : placement.Changes.IsEmpty ? "benefit too small for a plan"
         : "deferred to the next plan";

@@ -1,34 +1,32 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Goals;
 
 /// <summary>Brings segments that are used together into one of the shards that hold a part of them.</summary>
 internal static class CoAccessGoal
 {
-    /// <summary>Cross-shard co-accesses a second at which the watch begins. It ends below half of that, which a plan has to save.</summary>
+    /// <summary>The cross-shard co-accesses a second that need a plan. It has to save half of that.</summary>
     private const double Noticed = 50;
 
-    /// <summary>The imbalance that regrouping may cause. It is below the marks of <see cref="BalanceGoal"/>, which would undo it.</summary>
-    private const double MaxImbalance = 1.15;
+    /// <summary>The share of its limit to which regrouping fills a target at most, so that it causes no hot spot.</summary>
+    private const double Fill = 1 - PlanLimits.Far;
 
     private const int MaxGroups = 256;
 
-    /// <param name="isWatched">The previous check found a problem, so the lower mark applies.</param>
-    public static bool IsNeeded(Evaluation placement, bool isWatched) =>
-        Benefit.CrossShardRate(placement) >= (isWatched ? Noticed / 2 : Noticed);
+    public static bool IsNeeded(Evaluation placement) => Benefit.CrossShardRate(placement) >= Noticed;
 
     /// <summary>The fall of the cross-shard co-accesses, as a multiple of the minimum.</summary>
     public static double Gain(Evaluation after) => (Benefit.CrossShardRate(after.Baseline) - Benefit.CrossShardRate(after)) / (Noticed / 2);
 
     /// <summary>Reunites the split groups for which that saves more than it copies, the most used first.</summary>
-    public static void Pursue(LocalSearch search)
+    /// <param name="value">That of the search's placement. A group stays split if joining it would do harm in any scenario.</param>
+    public static void Pursue(LocalSearch search, Valuation value)
     {
         var model = search.Model;
-        var mean = Benefit.Utilisation(search.Current, model.Field.StepCount).Mean;
-        var ceiling = Math.Max(MaxImbalance * mean, BalanceGoal.Idle * model.Input.Scores.ComfortZone);
-        var objective = BalanceGoal.ObjectiveOf(model, ceiling, ceiling);
+        var objective = new Objective(model.Field.StepCount, _ => Fill, _ => Fill);
         var seen = new HashSet<int>();
         var split = model.Input.Links.OrderByDescending(link => link.PerSecond)
             .Where(link => Benefit.IsSplit(search.Current, link) && !seen.Contains(link.One.Value));
@@ -38,8 +36,10 @@ internal static class CoAccessGoal
             seen.UnionWith(group);
             var candidates = group.Select(search.Current.OwnerOf).Distinct().Order()
                 .Select(home => search.Moves(group.Where(search.MayMove), home))
-                .Where(moves => search.Price.Bytes(search.Current, moves) < -1 && WhyNot(search, moves, objective) is null);
-            search.Take(candidates.MinBy(moves => search.Price.Bytes(search.Current, moves)) ?? []);
+                .Where(moves => search.Price.Bytes(search.Current, moves) < -1 && WhyNot(search, moves, objective) is null)
+                .Where(moves => value.Try(moves).Added <= value.PriceOf(search.Current, moves));
+            value = value.With(candidates.MinBy(moves => search.Price.Bytes(search.Current, moves)) ?? []);
+            search.Current = value.Placement;
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class MembershipGoal
         var total = LoadSum.Of(model.Field, LoadRole.Lead, [.. Enumerable.Range(0, slots.Count)]).Scores().Max();
         var load = Math.Max(total / shards, MinLoadShare * input.Scores.ThresholdMillicores);
         var (bytes, slotCount) = (Math.Max(input.SegmentBytes.Sum() / (double)shards, MinBytes), slots.Sum() / (double)shards);
-        loadUnit = model.Subjects is [var any, ..] ? unlimited.CostOf(any, [.. Enumerable.Repeat(load, steps)]).Planned : 1;
+        loadUnit = model.Subjects is [var any, ..] ? unlimited.CostOf(any, [.. Enumerable.Repeat(load, steps)]) : 1;
         loadShares = [.. slots.Select((_, s) => input.Scores.Segments[s].Peak / load)];
         byteShares = [.. slots.Select((_, s) => input.SegmentBytes[s] / bytes)];
         slotShares = [.. slots.Select(count => count / slotCount)];

@@ -7,23 +7,8 @@ internal static class Benefit
     public static bool IsRelieved(Evaluation after, Subject subject, int steps) =>
         after.Baseline.Peak(subject, steps) is var peak && peak > subject.Limit && Falls(subject, peak, after.Peak(subject, steps));
 
-    /// <summary>
-    /// The minutes of overload that a placement ends or clearly eases, for the relieved subject that gains most. An urgent plan has to
-    /// relieve a node.
-    /// </summary>
+    /// <summary>The minutes of overload in the outlook that a placement ends or clearly eases, for the subject that gains most.</summary>
     public static double Minutes(Evaluation after, int steps) => Gains(after, steps).Select(gain => gain.Minutes).DefaultIfEmpty().Max();
-
-    /// <summary>
-    /// Whether a placement has a minimum benefit. An overload that no forecast explains has no known end, so easing it for as long as it
-    /// is assumed to last meets any minimum. Otherwise a high minimum would turn reacting off.
-    /// </summary>
-    public static bool Reaches(Evaluation after, int steps, double minimumMinutes)
-    {
-        var input = after.Model.Input;
-        var ifUnforeseen = Math.Min(minimumMinutes, input.Scores.Outlook.MeasuredLasts.TotalMinutes - 1e-6);
-        return Gains(after, steps)
-            .Any(gain => gain.Minutes > 0 && gain.Minutes >= (IsUnforeseen(gain.Subject, input) ? ifUnforeseen : minimumMinutes));
-    }
 
     /// <summary>The minutes in which any shard or node exceeds its limit.</summary>
     public static double MinutesOver(Evaluation placement, int steps) => Enumerable.Range(0, steps)
@@ -53,25 +38,11 @@ internal static class Benefit
         (placement.OwnerOf(link.One.Value), placement.OwnerOf(link.Other.Value)) is ( >= 0 and var one, >= 0 and var other) && one != other;
 
     private static IEnumerable<(Subject Subject, double Minutes)> Gains(Evaluation after, int steps) => after.Model.Subjects
-        .Where(subject => subject.IsNode || !after.Model.Input.IsUrgent)
-        .Where(subject => IsRelieved(after, subject, steps) && !OnlyShifts(after, subject, steps))
+        .Where(subject => IsRelieved(after, subject, steps))
         .Select(subject => (subject, Enumerable.Range(0, steps)
             .Where(k => after.Baseline.Scores(subject)[k] is var before && before > subject.Limit
                 && (after.Scores(subject)[k] <= subject.Limit || Falls(subject, before, after.Scores(subject)[k])))
             .Sum(k => subject.Field.SpanMinutes[k])));
-
-    private static bool IsUnforeseen(Subject subject, PlanningInput input) => input.Scores.Reactive is not null || input.IsUrgent
-        || input.Scores.MeasuredOverloads.Any(overload => overload.IsUnforeseen && overload.Subject == subject.Name);
-
-    // A mild overload is not worth passing on to another node, which noise would make the source of the next plan. Nor is a full node's,
-    // if the other would be nearly as full.
-    private static bool OnlyShifts(Evaluation after, Subject source, int steps) =>
-        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is var before
-        && (before < PlanLimits.Full - PlanLimits.Margin || after.Model.Input.IsUrgent)
-        && Array.Exists(after.Model.Subjects, target => target is { IsNode: true, IsLimited: true } && target.Resource == source.Resource
-            && after.Peak(target, steps) is var peak
-            && peak > Math.Max(after.Baseline.Peak(target, steps), (1 - PlanLimits.Margin) * target.Limit)
-            && before - (peak / target.Capacity) < 2 * PlanLimits.Margin);
 
     // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
     private static bool Falls(Subject subject, double before, double after) =>

@@ -8,7 +8,6 @@ internal sealed class ClusterModel
 {
     private readonly Dictionary<ShardId, int> shards;
     private readonly Dictionary<NodeId, int> nodes;
-    private readonly bool copiesCanWait;
 
     public ClusterModel(PlanningInput input)
     {
@@ -17,7 +16,6 @@ internal sealed class ClusterModel
         shards = Map.Shards.Index().ToDictionary(s => s.Item.Id, s => s.Index);
         nodes = Members.Index().ToDictionary(m => m.Item.Member.Id, m => m.Index);
         Holders = [.. Map.Shards.Select(shard => shard.Replicas.Select(IndexOf).Where(node => node >= 0).ToArray())];
-        copiesCanWait = !input.LeadersStay && input.Scores.Reactive is null && Array.Exists(Holders, holders => holders.Length > 1);
         var hosted = Holders.SelectMany((holders, shard) => holders.Select(node => (node, shard))).ToLookup(h => h.node, h => h.shard);
         Hosted = [.. Members.Select((_, node) => hosted[node].ToArray())];
 
@@ -84,12 +82,6 @@ internal sealed class ClusterModel
 
     public int ShardCount => Map.Shards.Length;
 
-    /// <summary>
-    /// Whether leader transfers can answer at once a load that was only possible. A copy then has to pay at the forecast's mean.
-    /// Elsewhere it is the only remedy, and comes too late once that load is there.
-    /// </summary>
-    public bool CopiesCanWait(Subject subject) => copiesCanWait && subject.Resource != NodeResource.Memory;
-
     /// <summary>-1 for an unknown shard.</summary>
     public int IndexOf(ShardId shard) => shards.GetValueOrDefault(shard, -1);
 
@@ -103,7 +95,8 @@ internal sealed class ClusterModel
     public IEnumerable<Subject> SubjectsOf(int shard) => Holders[shard].SelectMany(node => Resources[node]).Prepend(Subjects[shard]);
 
     /// <summary>Whether a plan for load may take segments off a subject. Sizes are known even where the load is not.</summary>
-    public bool MayOffload(Subject subject) => !Input.Held.Contains((subject.Name, subject.Resource))
+    /// <param name="isPassingOn">The subject makes room for another's load, so the plan need not be for it.</param>
+    public bool MayOffload(Subject subject, bool isPassingOn = false) => (isPassingOn || Input.Sources?.Contains(subject.Name) != false)
         && (subject.Resource == NodeResource.Memory || NodeOf(subject) is not { KeepsSlots: true });
 
     /// <summary>The node itself, or a shard's leader; null if that is no member.</summary>

@@ -148,10 +148,6 @@ internal sealed class Evaluation
     public IReadOnlyList<Subject> HotSpots(int steps) =>
         [.. Model.Subjects.Where(subject => IsHot(subject, steps)).OrderByDescending(subject => Peak(subject, steps) / subject.Limit)];
 
-    /// <summary>The CPUs that are full in the first step.</summary>
-    public IReadOnlyList<Subject> FullNodes() =>
-        [.. Model.Resources.Select(node => node[0]).Where(cpu => cpu.IsLimited && SumOf(cpu).Mean(0) > PlanLimits.Full * cpu.Capacity)];
-
     /// <summary>Adds what a change does to the sum of each subject that it concerns. It does not change this evaluation.</summary>
     /// <param name="sumOf">Returns the sum to be modified.</param>
     public void Apply(Change change, Func<Subject, LoadSum> sumOf)

@@ -3,20 +3,23 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
-/// <summary>The price of changes in the unit of the <see cref="Objective"/>: what they have to gain to be worth making.</summary>
+/// <summary>The price of changes in slow seconds: what they have to save to be worth making.</summary>
 internal sealed class CopyPrice
 {
+    /// <summary>Each move redirects clients and splits a slot range. A second of copying adds 1.</summary>
+    private const double PerMove = 3;
+
     /// <summary>A leader transfer copies nothing, but its shard's clients feel it.</summary>
-    private const double TransferPrice = 0.1;
+    private const double PerTransfer = 2;
 
-    /// <summary>The highest price of a minute of copying. It makes small segments cheap, whatever the average size is.</summary>
-    private const double PricePerCopyMinute = 6;
+    /// <summary>The most that copying an average segment costs. A cluster of large segments still has to be relieved.</summary>
+    private const double MostPerAverageSegment = 60;
 
-    /// <summary>The price of a minute that a move takes apart from copying. It loads neither server.</summary>
-    private const double PricePerOverheadMinute = 1;
+    /// <summary>The value of <see cref="PlanningOptions.MinReliefPerCopy"/> at which these prices hold.</summary>
+    private const double UsualRelief = 10;
 
-    /// <summary>The share of the price without a forecast: measured overload is certain, and assumed to last only an hour.</summary>
-    private const double MeasuredShare = 0.02;
+    /// <summary>The time that a move takes apart from copying loads neither server, so it counts as this share of copying.</summary>
+    private const double OverheadShare = 1 / 6.0;
 
     private readonly ClusterModel model;
     private readonly PlanningOptions options;
@@ -28,8 +31,7 @@ internal sealed class CopyPrice
     {
         var input = model.Input;
         (this.model, this.options) = (model, options);
-        var overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * PricePerOverheadMinute / PricePerCopyMinute;
-        overheadBytes = input.ExpectedSeconds is null ? overheadBytes : options.CopyBytesPerSecond;
+        var overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * OverheadShare;
 
         // A stall costs what could be copied while the source rests from it.
         double StallBytes(int segment) => (input.Stalls.GetValueOrDefault(new SegmentId((ushort)segment))?.DeleteMs ?? 0) / 1000
@@ -37,18 +39,17 @@ internal sealed class CopyPrice
         segmentBytes = [.. input.SegmentBytes.Select((bytes, segment) => bytes + overheadBytes + StallBytes(segment))];
         links = input.Links.SelectMany(link => new[] { link, new SegmentLink(link.Other, link.One, link.PerSecond) })
             .ToLookup(link => (int)link.One.Value, link => ((int)link.Other.Value, link.PerSecond));
-        var average = Math.Max(1, segmentBytes.DefaultIfEmpty().Average());
-        perByte = Math.Min(options.MinReliefPerCopy / average, PricePerCopyMinute / (60 * options.CopyBytesPerSecond))
-            * (input.Scores.Reactive is null ? 1 : MeasuredShare);
-        if (input.ExpectedSeconds is { } seconds)
-        {
-            // The objective counts slow minutes, for as long as a measured load is assumed to last.
-            perByte = input.Scores.Outlook.MeasuredLasts.TotalMinutes / seconds / options.CopyBytesPerSecond;
-        }
+        perByte = Math.Min(1 / options.CopyBytesPerSecond, MostPerAverageSegment / Math.Max(1, segmentBytes.DefaultIfEmpty().Average()));
     }
 
-    public double Of(Evaluation placement, ReadOnlySpan<Change> changes) =>
-        changes is [{ IsTransfer: true }, ..] ? changes.Length * TransferPrice : Math.Max(1e-6, perByte * Bytes(placement, changes));
+    public double Of(Evaluation placement, ReadOnlySpan<Change> changes)
+    {
+        var moves = changes is [{ IsTransfer: false }] ? changes : Array.FindAll(changes.ToArray(), change => !change.IsTransfer);
+
+        // Joining co-accesses makes a move cheaper, but never free.
+        var copying = Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
+        return Math.Max(1e-6, (PerTransfer * (changes.Length - moves.Length)) + (copying * options.MinReliefPerCopy / UsualRelief));
+    }
 
     /// <summary>The cost of moves as bytes: the copies, and the co-accesses that they split less those that they join.</summary>
     public double Bytes(Evaluation placement, ReadOnlySpan<Change> moves)

@@ -1,6 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
-using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
@@ -27,9 +27,6 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
     /// <summary>Set it to an earlier value to take changes back.</summary>
     public Evaluation Current { get; set; } = start;
 
-    /// <summary>Segments with less CPU in the first step stay where they are.</summary>
-    public double MinMillicores { get; set; }
-
     /// <summary>The number of candidates tried.</summary>
     public int Evaluations { get; private set; }
 
@@ -39,8 +36,7 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
 
     /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
     public bool MayMove(int segment) =>
-        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null)
-        && !(Model.Field.Means(LoadRole.Lead, segment)[0] < MinMillicores);
+        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
 
     /// <summary>The <see cref="PlanClumps.Parts"/> of a segment's co-access group that are on its shard and may move.</summary>
     public IReadOnlyList<int[]> PartsAround(int segment) =>
@@ -75,34 +71,14 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
         return probe.Of(Current, changes, objective);
     }
 
-    public void Take(IEnumerable<Change> changes) => Current = Current.With(changes);
-
-    /// <summary>Takes back the moves that later ones have made not worth their price, the largest first.</summary>
-    public void Prune(Objective objective)
+    /// <param name="current">The value of <see cref="Current"/>.</param>
+    public Worth Try(Valuation current, ReadOnlySpan<Change> changes)
     {
-        var units = Current.Changes.Where(change => !change.IsTransfer).DistinctBy(move => Rules.UnitOf(move.Item)[0]);
-        foreach (var move in units.OrderByDescending(BytesOf).ThenByDescending(move => move.Item).ToList())
-        {
-            if (Current.OwnerOf(move.Item) != move.To)
-            {
-                continue;
-            }
-
-            // A co-access group goes back only as a whole.
-            var group = Groups.Around(move.Item, other => Model.Owners[other] == move.From && Current.OwnerOf(other) == move.To);
-            var back = Moves(group, move.From);
-            var effect = Try(back, objective);
-            if (effect.Harm is not null || Array.Exists(back, one => Rules.WhyApart(Current, one, back) is not null)
-                || (Model.Input.LeadersStay && Current.SegmentsOf(move.To).Length == back.Length))
-            {
-                continue;
-            }
-
-            // A move that saves more co-accesses than it copies needs no other gain.
-            var (without, moves) = (Current.With(back), Array.ConvertAll(back, one => one.Reversed));
-            Current = Price.Bytes(without, moves) > 0 && -effect.Gain < Price.Of(without, moves) / 2 ? without : Current;
-        }
+        Evaluations++;
+        return current.Try(changes);
     }
+
+    public void Take(IEnumerable<Change> changes) => Current = Current.With(changes);
 
     /// <inheritdoc cref="TargetRanking.Emptiest"/>
     public int[] Targets(Subject source, int count, int steps) => ranking.Emptiest(Current, source, count, steps);

@@ -1,312 +1,242 @@
 using ShardConsole.ControlPlane.Core.Planning.Model;
-using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>
-/// Takes load off shards and nodes, greedily by gain per price. Where every single change would overload its target, the target passes
-/// load on in turn: an ejection chain (Glover, 1996), of which a swap is the shortest.
+/// Takes load off shards and nodes, greedily by saving per price. Where no single change pays, the target passes load on in turn: an
+/// ejection chain (Glover, 1996), of which a swap is the shortest.
 /// </summary>
-internal sealed class Offloading(LocalSearch search, Objective objective)
+internal sealed class Offloading(LocalSearch search, Valuation start)
 {
-    private const int NearTargets = 12;
-    private const int FarTargets = 128;
-    private const int TargetsPerUnit = 6;
-    private const int SegmentsPerKind = 10;
-    private const int ChainBreadth = 6;
-    private const int MostPartners = 24;
-    private const int LongestTransferChain = 4;
+    private const int RankedTargets = 128, TargetsPerUnit = 12;
+    private const int ChainBreadth = 6, LongestChain = 24, LongestTransferChain = 4;
 
-    /// <summary>
-    /// A chain is found where all targets are nearly full, and leaves them fuller. So it has to gain several times its price.
-    /// </summary>
-    private const int ChainSurcharge = 3;
-
-    /// <summary>Loads this close differ by noise. A swap would gain nothing, and one node would carry both meanwhile.</summary>
-    private const double SwapMargin = 2 * PlanLimits.Margin;
+    /// <summary>A chain is found where all targets are nearly full, and leaves them fuller. So it has to save twice its price.</summary>
+    private const int ChainSurcharge = 2;
 
     /// <summary>The round trip that doubles a candidate's price. It is so long that distance only breaks ties.</summary>
     private const double FarMicros = 1e6;
 
-    private readonly TargetExplainer explainer = new(search, objective);
-    private (Change[]? Changes, double Value) best;
+    private readonly MoveCandidates candidates = new(search);
+    private readonly int steps = start.Placement.Model.Field.StepCount;
+    private Valuation current = start;
 
-    private Evaluation Current => search.Current;
-
-    /// <summary>Transfers leadership off nodes until each is at a level, or no transfer helps.</summary>
-    /// <param name="level">As a ratio of the limit.</param>
-    public void Transfer(IReadOnlyList<Subject> sources, Func<Subject, double> level)
+    private Valuation Current
     {
-        var input = search.Model.Input;
-        var unrelieved = UnrelievedNodes.Of(input, Current);
-        Repeat(input.LeadersStay || input.Only is not null ? [] : sources.Where(source => source.IsNode), level, source =>
-        {
-            best = default;
-            ConsiderTransfers(source.Owner, IsAbove(source, 1) ? LongestTransferChain : 1, unrelieved);
-
-            // Each node hands a shard over before it takes one.
-            Array.Reverse(best.Changes ?? []);
-            Array.ForEach(best.Changes ?? [], transfer => unrelieved?.Transfer(transfer.Item, transfer.To));
-            return TakeBest();
-        });
+        get => current;
+        set => (current, search.Current) = (value, value.Placement);
     }
 
-    /// <summary>Moves segments off shards and nodes until each is at a level, or no move is worth its price.</summary>
-    /// <param name="level">As a ratio of the limit.</param>
-    public void Move(IReadOnlyList<Subject> sources, Func<Subject, double> level) => Repeat(sources, level, source =>
+    /// <summary>Returns the most valuable placement that it finds, and leaves the search there.</summary>
+    public Valuation Run()
     {
-        best = default;
-        var segments = Candidates(source);
-        var targets = segments.Length == 0 ? [] : search.Targets(source, IsAbove(source, 1) ? FarTargets : NearTargets, objective.Steps);
-        targets = Array.FindAll(targets, target => !search.Model.Shares(source, target));
-        var units = Units(segments, targets, maySplit: IsAbove(source, 1));
-        ConsiderMoves(units, [.. targets.Take(NearTargets)]);
-        if (best.Changes is null)
+        var (input, hot) = (search.Model.Input, search.Model.Subjects.Where(subject => Current.Relievable(subject) > 0).ToList());
+
+        // Only moves help a shard. They relieve its node too, which may then need no leader transfer.
+        Repeat(hot.Where(source => !source.IsNode), source => Current.IsOverloaded(source) && TryMove(source));
+        if (!input.LeadersStay && input.Only is null)
         {
-            ConsiderMoves(units, [.. targets.Skip(NearTargets)]);
+            var unrelieved = UnrelievedNodes.Of(input, search.Current);
+            Repeat(hot.Where(source => source.IsNode), source => TryTransfer(source, unrelieved));
         }
 
-        if (best.Changes is { } moves)
+        // Headroom comes last, so that it takes no room which an overloaded source needs.
+        Repeat(hot, source => Current.IsOverloaded(source) && (TryMove(source) || TryChain(source)));
+        Repeat(hot, TryMove);
+
+        // A target that now exceeds its own limit passes load on, within the limits of the others.
+        var withinLimits = Objective.ForOverload(steps, search.Options);
+        var overflowed = Current.Changed.Select(exposure => exposure.Subject).Except(hot)
+            .Where(target => search.Current.Peak(target, steps) > target.Limit && search.Model.MayOffload(target, isPassingOn: true));
+        Repeat([.. overflowed], target => search.Current.Peak(target, steps) > target.Limit && TryMove(target, withinLimits));
+        for (Valuation? before = null; before != Current;)
         {
-            search.Current = Current.With(moves, explainer.Explain(source, moves, [.. targets.Take(NearTargets)]));
-            return true;
+            before = Current;
+            Prune();
         }
 
-        if (IsAbove(source, 1))
-        {
-            ConsiderChains(source, units, targets, partner => search.PartsAround(partner)[0]);
-            if (best.Changes is null && !search.Groups.IsEmpty)
-            {
-                ConsiderChains(source, units, targets, partner => [partner]);
-            }
-        }
-
-        if (best.Changes is null && search.Model.Input.IsUrgent && Current.FullNodes().Contains(source))
-        {
-            ConsiderExchanges(source, units, targets);
-        }
-
-        return TakeBest();
-    });
-
-    private bool IsAbove(Subject subject, double level) => Current.Peak(subject, objective.Steps) > (level * subject.Limit) + 1e-6;
+        return Current;
+    }
 
     // One step at a time for the subject that is worst off, so that scarce targets and moves go where they are needed most.
-    private void Repeat(IEnumerable<Subject> sources, Func<Subject, double> level, Func<Subject, bool> tryStep)
+    private void Repeat(IEnumerable<Subject> sources, Func<Subject, bool> tryStep)
     {
         var queue = new PriorityQueue<Subject, (double, int)>();
-        void Enqueue(Subject source) => queue.Enqueue(source, (-Current.Peak(source, objective.Steps) / source.Limit, source.Index));
+        void Enqueue(Subject source) => queue.Enqueue(source, (-Current.Relievable(source), source.Index));
 
         sources.ToList().ForEach(Enqueue);
         while (!search.IsFull && !search.IsSpent && queue.TryDequeue(out var source, out _))
         {
-            if (IsAbove(source, level(source)) && tryStep(source))
+            if (Current.Relievable(source) > 0 && tryStep(source))
             {
                 Enqueue(source);
             }
         }
     }
 
-    private bool TakeBest()
+    private bool TryMove(Subject source) => TryMove(source, TargetCeilings.For(source, Current));
+
+    private bool TryMove(Subject source, Objective? ceilings)
     {
-        if (best.Changes is { } changes)
+        var (targets, best) = (TargetsFor(source), default(Candidate));
+        foreach (var (moves, relief) in candidates.Of(Current, source, targets))
         {
-            search.Take(changes);
+            // No target improves on the mere removal.
+            foreach (var placed in Placements(moves, targets, TargetsPerUnit).Where(placed => Beats(best, placed, relief, out _)))
+            {
+                best = Better(best, placed, search.Try(Current, placed), ceilings);
+            }
+        }
+
+        if (best.Changes is { } chosen)
+        {
+            Current = Current.With(chosen, new TargetExplainer(search, Current).Explain(source, chosen, [.. targets.Take(TargetsPerUnit)]));
         }
 
         return best.Changes is not null;
     }
 
-    // Returns the harm that the changes would do, if they were tried.
-    private Harm? Consider(Change[] changes, Effect? atMost = null, double surcharge = 1)
+    // Breadth first, so that the shortest chain wins. Each node continues one chain only: the one that harms it least.
+    private bool TryTransfer(Subject source, UnrelievedNodes? unrelieved)
     {
-        if (changes.Length == 0 || search.IsSpent)
-        {
-            return null;
-        }
-
-        var price = search.Price.Of(Current, changes);
-        var distance = changes[0].IsTransfer ? 0 : search.Price.RoundTripMicros(Current, changes[0].From, changes[0].To);
-        double Value(Effect effect) => effect.Rank / (price * (1 + (distance / FarMicros)));
-        bool IsBest(Effect effect) =>
-            effect.Gain > surcharge * price && (best.Changes is null || Value(effect) > best.Value + (1e-9 * Math.Abs(best.Value)));
-
-        if ((atMost is { } bound && !IsBest(bound)) || search.WhyNot(changes) is not null)
-        {
-            return null;
-        }
-
-        var effect = search.Try(changes, objective);
-        best = effect.Harm is null && IsBest(effect) ? (changes, Value(effect)) : best;
-        return effect.Harm;
-    }
-
-    // Breadth first, so that the shortest chain wins. Each node continues one chain only: the one that overloads it least.
-    private void ConsiderTransfers(int source, int longest, UnrelievedNodes? unrelieved)
-    {
-        HashSet<int> reached = [source];
-        List<(int Node, Change[] Chain)> ends = [(source, [])];
+        var (best, longest) = (default(Candidate), Current.IsOverloaded(source) ? LongestTransferChain : 1);
+        var ceilings = TargetCeilings.For(source, Current);
+        HashSet<int> reached = [source.Owner];
+        List<Change[]> chains = [[]];
         for (var length = 1; length <= longest && best.Changes is null; length++)
         {
-            var overloading = new List<(Change[] Chain, Harm Harm)>();
-            foreach (var (node, chain) in ends)
-            {
-                foreach (var shard in search.Model.Hosted[node].Where(shard => Current.LeaderOf(shard) == node))
-                {
-                    foreach (var to in search.Model.Holders[shard].Where(to => to != node && unrelieved?.HasNoRoomYet(shard, to) != true))
-                    {
-                        Change[] longer = [.. chain, Change.Transfer(shard, node, to)];
-                        if (Consider(longer) is { } harm && harm.Subject.Owner == to)
-                        {
-                            overloading.Add((longer, harm));
-                        }
-                    }
-                }
-            }
-
-            ends =
-            [
-                .. overloading.OrderBy(end => end.Harm.Score / end.Harm.Subject.Limit).Select(end => (end.Harm.Subject.Owner, end.Chain))
-                    .Where(end => reached.Add(end.Owner)),
-            ];
+            var tried = (
+                from chain in chains
+                let node = chain.Length == 0 ? source.Owner : chain[^1].To
+                from shard in search.Model.Hosted[node]
+                where search.Current.LeaderOf(shard) == node
+                from to in search.Model.Holders[shard]
+                where to != node && unrelieved?.HasNoRoomYet(shard, to) != true
+                let longer = (Change[])[.. chain, Change.Transfer(shard, node, to)]
+                where !search.IsSpent && search.WhyNot(longer) is null
+                select (Chain: longer, Worth: search.Try(Current, longer))).ToList();
+            best = tried.Aggregate(best, (so, one) => Better(so, one.Chain, one.Worth, ceilings));
+            chains = [.. tried.OrderBy(one => one.Worth.Added).Select(one => one.Chain).Where(chain => reached.Add(chain[^1].To))];
         }
+
+        // Each node hands a shard over before it takes one.
+        foreach (var transfer in Enumerable.Reverse(best.Changes ?? []))
+        {
+            unrelieved?.Transfer(transfer.Item, transfer.To);
+            Current = Current.With([transfer]);
+        }
+
+        return best.Changes is not null;
     }
 
-    private void ConsiderMoves(List<Unit> units, int[] targets)
+    private bool TryChain(Subject source)
     {
-        var rooms = Array.ConvertAll(targets, to => new TargetRoom(Current, to, objective));
-        foreach (var (moves, relief) in units.OrderByDescending(unit => unit.Relief.Rank / search.Price.Of(Current, unit.Moves)))
+        var (before, targets) = (Current, TargetsFor(source));
+        var (best, most, ceilings) = (before, 0.0, TargetCeilings.For(source, before));
+        var heaviest = candidates.Of(before, source, targets).OrderByDescending(unit => unit.Relief.Saved).Take(ChainBreadth);
+        foreach (var moves in heaviest.SelectMany(unit => Placements(unit.Moves, targets, ChainBreadth)).ToList())
         {
-            foreach (var placed in Placements(moves, rooms))
+            Current = before.With(moves);
+            PassOn(moves[0].To, before);
+            var gain = Current.Saved - before.Saved - (ChainSurcharge * (Current.Price - before.Price));
+            var (after, chain) = (Current, search.Current.Changes.Skip(before.Placement.Changes.Count).ToArray());
+            Current = before;
+            if (gain > most && after.Filled() is null && search.Try(chain, ceilings).Harm is null)
             {
-                Consider(placed, relief);
+                (best, most) = (after, gain);
             }
         }
+
+        Current = best;
+        return best != before;
     }
 
-    private void ConsiderChains(Subject source, List<Unit> units, int[] targets, Func<int, int[]> movesWith)
+    // Offloads a shard and its nodes for as long as they are worse off than before.
+    private void PassOn(int shard, Valuation before)
     {
-        var step = Current.PeakStep(source, objective.Steps);
-        double Load(int segment) => source.Field.Means(LoadRole.Lead, segment)[step];
+        double Added(Subject subject) => -Current.ExposureOf(subject).Compare(before.LoadsOf(subject), Current.LoadsOf(subject)).Saved;
 
-        TargetRoom[] rooms = [.. targets.Take(ChainBreadth + 1).Select(to => new TargetRoom(Current, to, objective))];
-        int[] ByLoad(int shard) => [.. Current.SegmentsOf(shard).Where(s => search.MayMove(s) && Load(s) > 0).Order().OrderBy(Load)];
-        var partners = rooms.SelectMany(room => Spread(ByLoad(room.Shard), ChainBreadth))
-            .ToLookup(Current.OwnerOf, segment => search.Moves(movesWith(segment), Change.Nowhere));
-        foreach (var (moves, relief) in units.Take(ChainBreadth))
+        for (var moves = 0; moves < LongestChain && !search.IsSpent; moves++)
         {
-            var from = moves[0].From;
-            foreach (var target in rooms.Where(room => room.Shard != from).Take(ChainBreadth))
+            var worst = search.Model.SubjectsOf(shard).Where(subject => subject.IsLimited).MaxBy(Added);
+            if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true) || !TryMove(worst, ceilings: null))
             {
-                var first = Array.ConvertAll(moves, move => move with { To = target.Shard });
-                TargetRoom[] others = [.. rooms.Where(room => room != target && room.Shard != from).Take(2)];
-                foreach (var partner in partners[target.Shard].Where(partner => !target.IsTooSmallFor(moves, partner)))
-                {
-                    var places = others.Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
-                    var isLighter = partner.Sum(move => Load(move.Item)) < (1 - SwapMargin) * moves.Sum(move => Load(move.Item));
-                    foreach (var place in isLighter ? places.Prepend(from) : places)
-                    {
-                        Consider([.. Array.ConvertAll(partner, move => move with { To = place }), .. first], relief, ChainSurcharge);
-                    }
-                }
+                return;
             }
         }
     }
 
-    // A full node with only heavy segments exchanges one for as many of a target's light ones as even out the two.
-    private void ConsiderExchanges(Subject source, List<Unit> units, int[] targets)
+    // Takes back or replaces the changes that later ones have made not worth their price, the dearest first.
+    private void Prune()
     {
-        var step = Current.PeakStep(source, objective.Steps);
-        double Load(Change[] moves) => moves.Sum(move => source.Field.Means(LoadRole.Lead, move.Item)[step]);
-
-        var heaviestFirst = new Dictionary<(int Target, int From), (Change[] Moves, double Load)[]>();
-        foreach (var (moves, relief) in units.Take(ChainBreadth))
+        var (model, withinLimits) = (search.Model, Objective.ForOverload(steps, search.Options));
+        foreach (var change in search.Current.Changes.OrderByDescending(one => Current.PriceOf(search.Current.Baseline, [one])).ToList())
         {
-            var (from, load) = (moves[0].From, Load(moves));
-            foreach (var target in targets.Where(shard => shard != from).Take(ChainBreadth))
+            if (!search.Current.Changes.Contains(change))
             {
-                var offers = heaviestFirst[(target, from)] = heaviestFirst.GetValueOrDefault((target, from)) ??
-                [
-                    .. Current.SegmentsOf(target).Where(search.MayMove).Order().DistinctBy(s => search.Rules.UnitOf(s)[0])
-                        .Select(segment => search.Moves([segment], from)).Select(m => (m, Load: Load(m))).OrderByDescending(m => m.Load),
-                ];
-                var (exchange, left) = (Array.ConvertAll(moves, move => move with { To = target }), load);
-                var (evenest, most) = (Array.Empty<Change>(), 0.0);
-                var partners = offers.Where(offer => offer.Load > 0 && offer.Load < load / 2).Take(MostPartners);
-                foreach (var (partner, _) in partners.TakeWhile(partner => (left -= partner.Load) > 0))
-                {
-                    exchange = [.. partner, .. exchange];
-                    if (search.Try(exchange, objective) is { Harm: null } effect && effect.Gain > most)
-                    {
-                        (evenest, most) = (exchange, effect.Gain);
-                    }
-                }
+                continue;
+            }
 
-                Consider(evenest, relief);
+            // A co-access group goes back only as a whole.
+            bool WentAlong(int other) => model.Owners[other] == change.From && search.Current.OwnerOf(other) == change.To;
+            var back = change.IsTransfer ? [change.Reversed] : search.Moves(search.Groups.Around(change.Item, WentAlong), change.From);
+            var without = Current.With(back);
+            var isAllowed = change.IsTransfer || (Array.TrueForAll(back, one => search.Rules.WhyApart(search.Current, one, back) is null)
+                && !(model.Input.LeadersStay && without.Placement.SegmentsOf(change.To).Length == 0));
+            if (!isAllowed || without.Filled() is not null || search.Try(back, withinLimits).Harm is not null)
+            {
+                continue;
+            }
+
+            var before = Current;
+            Current = without;
+            if (before.Saved - without.Saved < (before.Price - without.Price) / 2)
+            {
+                continue;
+            }
+
+            // An early move may have taken the room that a later one had more use for.
+            var isCrowded = !change.IsTransfer && model.SubjectsOf(change.To)
+                .Any(target => before.Placement.Peak(target, steps) > target.Limit);
+            if (!isCrowded || !TryReplace(change.From, before))
+            {
+                Current = before;
             }
         }
     }
 
-    // The segments worth trying: the heaviest, the heaviest per byte, and some of every weight in case those fit nowhere.
-    private int[] Candidates(Subject source)
+    private bool TryReplace(int shard, Valuation before)
     {
-        var (scores, aim) = (Current.Scores(source), objective.Aim(source) * source.Limit);
-        double[] urgency = [.. scores.Take(objective.Steps).Select((score, k) => source.Field.SpanMinutes[k] * Math.Max(0, score - aim))];
-        double Weight(ReadOnlySpan<float> means)
+        var source = search.Model.SubjectsOf(shard).MaxBy(Current.Relievable)!;
+        var moves = 0;
+        while (moves < ChainBreadth && source.IsLimited && TryMove(source, Objective.ForOverload(steps, search.Options)))
         {
-            double weight = 0;
-            for (var step = 0; step < urgency.Length; step++)
-            {
-                weight += urgency[step] * means[step];
-            }
-
-            return weight;
+            moves++;
         }
 
-        var weighed = Current.CarriedBy(source).Select(c => (c.Segment, Weight: Weight(source.Field.Means(c.Role, c.Segment))))
-            .Where(c => c.Weight > 0 && search.MayMove(c.Segment)).OrderByDescending(c => c.Weight).ThenBy(c => c.Segment).ToArray();
-        var cheapest =
-            weighed.OrderByDescending(c => c.Weight / search.Price.Of(Current, [Change.Move(c.Segment, Current.OwnerOf(c.Segment), -2)]));
-        return
-        [
-            .. weighed.Take(SegmentsPerKind).Concat(cheapest.Take(SegmentsPerKind)).Concat(Spread(weighed, SegmentsPerKind))
-                .Select(c => c.Segment).DistinctBy(segment => search.Rules.UnitOf(segment)[0]),
-        ];
+        return Current.Value > before.Value + 1;
     }
 
-    // A segment moves with its co-access group. Parts of the group are tried only until one fits somewhere.
-    private List<Unit> Units(int[] segments, int[] targets, bool maySplit)
+    private int[] TargetsFor(Subject source) =>
+        Array.FindAll(search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target));
+
+    private IEnumerable<Change[]> Placements(Change[] moves, int[] targets, int count) =>
+        targets.Where(target => target != moves[0].From && !search.IsSpent)
+            .Select(target => Array.ConvertAll(moves, move => move with { To = target }))
+            .Where(placed => search.WhyNot(placed) is null).Take(count);
+
+    private Candidate Better(Candidate best, Change[] changes, Worth worth, Objective? ceilings) =>
+        Beats(best, changes, worth, out var rank) && (ceilings is null || search.Try(changes, ceilings).Harm is null)
+            ? new(changes, rank) : best;
+
+    private bool Beats(Candidate best, Change[] changes, Worth worth, out double rank)
     {
-        var rooms = new Lazy<TargetRoom[]>(() => Array.ConvertAll(targets, to => new TargetRoom(Current, to, objective)));
-
-        // A group that leaves its target at the limit only shifts the overload.
-        var withMargin = objective with
-        {
-            Ceiling = subject => objective.CeilingOf(subject, 0) - PlanLimits.Margin,
-            ForecastCeiling = subject => objective.CeilingOf(subject, 1) - PlanLimits.Margin,
-        };
-        bool Fits(int[] part) => Placements(search.Moves(part, Change.Nowhere), rooms.Value).Any(moves => search.WhyNot(moves) is null
-            && search.Try(moves, withMargin) is { Harm: null } effect && effect.Gain > search.Price.Of(Current, moves));
-
-        var chosen = new List<int[]>();
-        foreach (var parts in segments.Select(search.PartsAround))
-        {
-            var tooLarge = maySplit ? parts.SkipLast(1).TakeWhile(part => !Fits(part)).Count() : 0;
-            chosen.AddRange([.. parts.Take(tooLarge + 1).Where(part => !chosen.Exists(other => other.SequenceEqual(part)))]);
-        }
-
-        return chosen.ConvertAll(part => search.Moves(part, Change.Nowhere))
-            .ConvertAll(moves => new Unit(moves, search.Try(moves, objective)));
+        var price = Current.PriceOf(search.Current, changes);
+        var distance = changes[0].IsTransfer ? 0 : search.Price.RoundTripMicros(search.Current, changes[0].From, changes[0].To);
+        rank = worth.Rank / (price * (1 + (distance / FarMicros)));
+        return worth.Filled is null && worth.Saved > price && (best.Changes is null || rank > best.Rank + (1e-6 * Math.Abs(best.Rank)));
     }
 
-    private static IEnumerable<Change[]> Placements(Change[] moves, TargetRoom[] rooms) =>
-        rooms.Where(room => room.Shard != moves[0].From && !room.IsTooSmallFor(moves)).Take(TargetsPerUnit)
-            .Select(room => Array.ConvertAll(moves, move => move with { To = room.Shard }));
-
-    private static IEnumerable<T> Spread<T>(T[] all, int count) =>
-        all.Length <= count ? all : Enumerable.Range(0, count).Select(i => all[i * (all.Length - 1) / (count - 1)]);
-
-    /// <summary>Segments that move together, as moves without a target.</summary>
-    /// <param name="Relief">The effect of only removing them. No target improves on it, so it bounds the search.</param>
-    private readonly record struct Unit(Change[] Moves, Effect Relief);
+    private readonly record struct Candidate(Change[]? Changes, double Rank);
 }

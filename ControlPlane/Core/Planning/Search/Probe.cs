@@ -5,13 +5,8 @@ namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>What some changes would do to the <see cref="Objective"/>.</summary>
 /// <param name="Gain">The fall of the cost in the planned steps.</param>
-/// <param name="Rank">The fall of the cost that ranks candidates.</param>
-/// <param name="Harm">The first subject that would exceed its ceiling. If it is set, the gains are not computed.</param>
-internal readonly record struct Effect(double Gain, double Rank, Harm? Harm = null)
-{
-    /// <summary>The part of <see cref="Rank"/> that comes from disk I/O.</summary>
-    public double DiskRank { get; init; }
-}
+/// <param name="Harm">The first subject that would exceed its ceiling. If it is set, the gain is not computed.</param>
+internal readonly record struct Effect(double Gain, Harm? Harm = null);
 
 /// <summary>A subject's score in the first step in which a change would take it above its ceiling.</summary>
 internal readonly record struct Harm(Subject Subject, int Step, double Score);
@@ -35,32 +30,24 @@ internal sealed class Probe(ClusterModel model)
             placement.Apply(change, sumOf);
         }
 
-        double gain = 0, rank = 0, diskRank = 0;
+        double gain = 0;
         foreach (var subject in touched)
         {
             buffers[subject.Index]!.ScoresInto(scores);
             var (current, original) = (placement.Scores(subject), placement.Baseline.Scores(subject));
-            var (first, later) = (objective.CeilingOf(subject, 0) * subject.Limit, objective.CeilingOf(subject, 1) * subject.Limit);
+            var ceiling = objective.Ceiling(subject) * subject.Limit;
             for (var step = 0; step < objective.Steps; step++)
             {
-                if (scores[step] > (step == 0 ? first : later) && scores[step] > Math.Max(current[step], original[step]) + 1e-6)
+                if (scores[step] > ceiling && scores[step] > Math.Max(current[step], original[step]) + 1e-6)
                 {
-                    return new Effect(0, 0, new Harm(subject, step, scores[step]));
+                    return new Effect(0, new Harm(subject, step, scores[step]));
                 }
             }
 
-            var (before, after) = (objective.CostOf(subject, current), objective.CostOf(subject, scores));
-            if (objective.GainsAtMean && !changes[0].IsTransfer && model.CopiesCanWait(subject))
-            {
-                before.Planned = objective.PlannedCostOf(subject, placement.SumOf(subject).Means);
-                after.Planned = objective.PlannedCostOf(subject, buffers[subject.Index]!.Means);
-            }
-
-            (gain, rank) = (gain + before.Planned - after.Planned, rank + before.Rank - after.Rank);
-            diskRank += subject.Resource == NodeResource.Disk ? before.Rank - after.Rank : 0;
+            gain += objective.CostOf(subject, current) - objective.CostOf(subject, scores);
         }
 
-        return new Effect(gain, rank) { DiskRank = diskRank };
+        return new Effect(gain);
     }
 
     private LoadSum BufferOf(Subject subject, Evaluation placement)

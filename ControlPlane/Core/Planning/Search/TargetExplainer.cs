@@ -1,14 +1,13 @@
 using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>Finds out whether distance or disk I/O chose the target of a move. It uses none of the search's budget.</summary>
-internal sealed class TargetExplainer(LocalSearch search, Objective objective)
+internal sealed class TargetExplainer(LocalSearch search, Valuation current)
 {
     private const int MaxRivals = 6;
-
-    private readonly Probe probe = new(search.Model);
 
     /// <summary>Null if load alone chose the target.</summary>
     /// <param name="moves">The best moves, before they are taken.</param>
@@ -16,7 +15,7 @@ internal sealed class TargetExplainer(LocalSearch search, Objective objective)
     public TargetChoice? Explain(Subject source, Change[] moves, int[] targets)
     {
         var (placement, from, to) = (search.Current, moves[0].From, moves[0].To);
-        var (chosen, price) = (probe.Of(placement, moves, objective), search.Price.Of(placement, moves));
+        var (chosen, price) = (current.Try(moves), search.Price.Of(placement, moves));
         var rivals = targets.Where(shard => shard != from && placement.LeaderOf(shard) is >= 0 and var n && n != placement.LeaderOf(to));
         foreach (var rival in rivals.Take(MaxRivals))
         {
@@ -27,19 +26,15 @@ internal sealed class TargetExplainer(LocalSearch search, Objective objective)
                 continue;
             }
 
-            var effect = probe.Of(placement, instead, objective);
-            if (effect.Harm is { Subject.Resource: NodeResource.Disk })
-            {
-                (effect, isDiskBusy) = (probe.Of(placement, instead, WithoutDiskCeiling()), true);
-            }
-
-            if (effect.Harm is not null)
+            var effect = current.Try(instead);
+            isDiskBusy |= effect.Filled is { Subject.Resource: NodeResource.Disk };
+            if (effect.Filled is { Subject.Resource: not NodeResource.Disk })
             {
                 continue;
             }
 
             bool IsAsGood(double theirs, double ours) =>
-                theirs / search.Price.Of(placement, instead) >= (ours - (1e-9 * Math.Abs(ours))) / price;
+                theirs / search.Price.Of(placement, instead) >= (ours - (1e-6 * Math.Abs(ours))) / price;
 
             var name = search.Model.Members[placement.LeaderOf(rival)].Member.Name;
             if (isDiskBusy || !IsAsGood(effect.Rank, chosen.Rank))
@@ -67,14 +62,6 @@ internal sealed class TargetExplainer(LocalSearch search, Objective objective)
 
         var near = search.Price.RoundTripMicros(search.Current, from, to);
         return near > 0 && search.Price.RoundTripMicros(search.Current, from, rival) >= 2 * near && HostOf(rival) != HostOf(to);
-    }
-
-    private Objective WithoutDiskCeiling()
-    {
-        double Ceiling(Subject subject, int step) =>
-            subject.Resource == NodeResource.Disk ? double.PositiveInfinity : objective.CeilingOf(subject, step);
-
-        return objective with { Ceiling = subject => Ceiling(subject, 0), ForecastCeiling = subject => Ceiling(subject, 1) };
     }
 
     private int MeasuredMicros(int from, int to) => search.Model.Input.RoundTripMicros.GetValueOrDefault(

@@ -26,7 +26,6 @@ internal sealed class ControlReplay(
         planning with { MaxRefusals = 0 });
 
     private readonly List<Approved> approved = [];
-    private readonly List<PlanInEffect> started = [];
     private DateTimeOffset nextForecast, nextLook, nextSteering;
     private DateTimeOffset? measuredAt;
     private EpisodeLog episodes = EpisodeLog.Empty;
@@ -89,9 +88,8 @@ internal sealed class ControlReplay(
     private bool IsDue(PaperMoment moment)
     {
         var load = new ClusterLoad(moment.Map, moment.Members, moment.Measured, scoring.ComfortZone, scoring.ThresholdMillicores);
-        var (before, plans) = (episodes, started.ConvertAll(plan => plan with { IsRunning = moment.UnderWay.Count > 0 }));
-        (episodes, measuredAt) = (EpisodeTracker.Next(episodes, load, moment.Now, moment.Now - measuredAt ?? default, plans), moment.Now);
-        started.RemoveAll(_ => moment.UnderWay.Count == 0);
+        var before = episodes;
+        (episodes, measuredAt) = (EpisodeTracker.Next(episodes, load, moment.Now, moment.Now - measuredAt ?? default), moment.Now);
         if (forecasts is not null && moment.Now >= nextForecast)
         {
             nextForecast = moment.Now.AddSeconds(everySeconds);
@@ -125,13 +123,8 @@ internal sealed class ControlReplay(
             return PaperOrders.None;
         }
 
-        var dropped = SecondLook.At(Counting(input.Value, approved.Where(other => other != one)), planning, one.Plan, one.Left, one.Basis);
-        if (one.Left.Count == one.Plan.ActionCount)
-        {
-            started.Add(
-                new(one.Plan, now, SlowSeconds.Of(one.Plan, input.Value.Stalls, planning), input.Value.Scores.Measured, IsRunning: true));
-        }
-
+        var demand = Counting(input.Value, approved.Where(other => other != one)) with { Episodes = episodes };
+        var dropped = MoveReview.Of(demand, planning, one.Plan, one.Left, one.Basis);
         one.Left.ExceptWith(moves.Select(move => move.Number).Concat(transfers.Select(transfer => transfer.Number)));
         var cause = one.Basis.IsMeasured ? TransferCause.Measured : TransferCause.Forecast;
         return new PaperOrders(

@@ -1,13 +1,14 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 /// <summary>
-/// Decides, from the hot spots, open plans, promises and resizes of one moment, which plan is proposed, kept, withdrawn or approved.
+/// Decides, from the demand, open plans, promises and resizes of one moment, which plan is proposed, kept, withdrawn or approved.
 /// The live loop and every replay call it.
 /// </summary>
 internal static class ControlStep
@@ -16,131 +17,125 @@ internal static class ControlStep
     {
         // A scheduled plan counts as done, so no other would answer a peak that comes early. A time that a person chose is kept.
         var overtaken = facts.Open.Where(open => facts.Occasion == PlanOccasion.Due && facts.Input.Scores.IsOverNow
-            && open is { IsDeferredByPolicy: true, Plan.Kind: Planner.Predictive }
-            && WaitingPlan.IsOvertaken(open.Plan, Without(facts.Input, open))).ToList();
-        facts = facts with { Input = overtaken.Aggregate(facts.Input, Without) };
+            && open is { IsDeferredByPolicy: true, Plan.Kind: Planner.Predictive } && IsOvertaken(open, facts.Input)).ToList();
 
         // A person who asks for a plan gets one on the load of the moment.
-        var spots = facts.Occasion == PlanOccasion.Due ? HotSpotChecks.Of(facts) : [];
-        var decision = Search(facts, spots);
+        var input =
+            overtaken.Aggregate(facts.Input, Without) with { Episodes = facts.Occasion == PlanOccasion.Due ? facts.Episodes : null };
+        var decision = Search(facts with { Input = input });
         return decision with
         {
-            Planned = facts.Input,
-            HotSpots = spots,
+            Planned = input,
             Withdrawn = [.. overtaken.Select(open => (open.Id, Withdrawal.Overtaken)), .. decision.Withdrawn],
         };
     }
 
-    private static PlanDecision Search(PlanFacts facts, List<CheckedHotSpot> spots)
+    private static PlanDecision Search(PlanFacts facts)
     {
-        var settling = facts.Restraints.Where(restraint => facts.Occasion == PlanOccasion.Due && !restraint.IsMiss).ToList();
-        var priced = spots.FindAll(spot => spot is { Action: HotSpotAction.Relieve, Episode.IsOfNodeCpu: true });
-
-        // A plan that runs anyway also takes the overloads that could not pay for one of their own.
-        var held = spots.FindAll(spot => spot.Action == HotSpotAction.NoMove || (spot.Action == HotSpotAction.Wait && priced.Count == 0));
-        var input = facts.Input.Holding(held).Restraining(settling).SparingBusyTargets() with
-        {
-            ExpectedSeconds = priced.Max(spot => (double?)Payback.ExpectedSeconds(spot.Episode!)),
-        };
+        var settling = facts.Occasion == PlanOccasion.Due ? SearchScope.Settling(facts) : [];
+        var input = facts.Input.Restraining(settling);
 
         // The refusals would call the segments of a settling node pinned.
-        var result = Planner.Run(input, settling.Count > 0 ? facts.Settings.Planning with { MaxRefusals = 0 } : facts.Settings.Planning);
-        if (facts.Occasion == PlanOccasion.Rebalance)
+        var options = settling.Count > 0 ? facts.Settings.Planning with { MaxRefusals = 0 } : facts.Settings.Planning;
+        var result = Planner.Run(input, options);
+        if (facts.Occasion == PlanOccasion.Due && result.Plan is not null && PolicySearch.Run(facts, input, result) is { } approved)
         {
-            return LowPriority(facts, null) ?? (PlanDecision)new PlanDecision.Wait(result);
+            return BeforeLowPriority(approved, facts);
         }
 
-        if (priced.Count > 0 && !Pays(result, priced, facts))
-        {
-            return SearchWithout(priced, facts, spots, result);
-        }
-
-        if (result.Plan is not null)
-        {
-            return WithPlan(facts, result, facts.Occasion == PlanOccasion.Due ? PolicySearch.Run(facts, input, spots, result) : null);
-        }
-
-        // "No move helps" would be false while the evidence is incomplete, or while settling nodes may make no room.
-        var main = spots.Find(spot => result.Findings is [var first, ..] && spot.Subject.Name == first.Subject) ?? spots.FirstOrDefault();
-        var isEarly = main is { Action: HotSpotAction.Wait } or { Episode.HasLasted: false };
-        if (isEarly || (main is null ? IsCooling(facts) : settling.Count > 0))
-        {
-            return new PlanDecision.Wait(result);
-        }
-
-        return WithoutPlan(facts, main is { State: HotSpotState.Doubtful } ? result with { NoPlan = NoPlan.Unlikely } : result);
-    }
-
-    // The other hot spots may still need a plan.
-    private static PlanDecision SearchWithout(
-        List<CheckedHotSpot> unpaid, PlanFacts facts, List<CheckedHotSpot> spots, PlanningResult result)
-    {
-        var decision = Search(facts, spots.ConvertAll(spot => unpaid.Contains(spot) ? spot with { Action = HotSpotAction.NoMove } : spot));
-        if (decision is not (PlanDecision.Rest or PlanDecision.Wait))
-        {
-            return decision;
-        }
-
-        return decision with { Result = result.Plan is null ? result : decision.Result with { NoPlan = NoPlan.Unpaid } };
-    }
-
-    private static bool Pays(PlanningResult result, List<CheckedHotSpot> priced, PlanFacts facts)
-    {
-        var harms = priced.GroupBy(spot => spot.Episode!.Subject).ToDictionary(node => node.Key, node => node.Max(spot => spot.Harm));
-        return result.Plan is { } plan && Payback.Pays(plan, harms, facts.Episodes, facts.Input, facts.Settings.Planning);
-    }
-
-    // A dip must not withdraw a plan that a person is reading.
-    private static bool IsCooling(PlanFacts facts) => facts.Occasion == PlanOccasion.Due
-        && facts.Open.Any(open => open.State == PlanState.Proposed) && facts.Episodes.Open.Any(e => e is { IsOver: false, Seconds: > 0 });
-
-    private static PlanDecision WithPlan(PlanFacts facts, PlanningResult result, PlanDecision.Propose? approved)
-    {
-        var same = facts.Open.FirstOrDefault(open => open is { State: PlanState.Proposed, IsLowPriority: false }
-            && IsSame(open.Plan, result.Plan!));
-        if (approved is null && (Staying(facts, result, facts.Settings.Planning) ?? same) is { } kept)
+        if (Standing(facts, result) is { } kept)
         {
             return new PlanDecision.Keep(result, kept);
         }
 
-        // One that is running already gives way in the rollout, which lets its migrations in flight finish.
+        if (result.Plan is not null)
+        {
+            return BeforeLowPriority(new PlanDecision.Propose(result), facts);
+        }
+
+        result = WhyNoPlan(result, input, options);
+        return IsEarly(facts) || settling.Count > 0 ? new PlanDecision.Wait(result) : WithoutPlan(facts, result);
+    }
+
+    // "No move helps" would be false of a young overload, for which no move has paid yet.
+    private static PlanningResult WhyNoPlan(PlanningResult result, PlanningInput input, PlanningOptions options)
+    {
+        if (input.Episodes is null || !input.Scores.IsOverNow)
+        {
+            return result;
+        }
+
+        var lasting = Planner.Run(input with { Episodes = null }, options);
+        return lasting.Plan is null ? lasting : result with { NoPlan = NoPlan.Unpaid };
+    }
+
+    // A dip must not withdraw a plan that a person is reading, and a short burst needs no verdict.
+    private static bool IsEarly(PlanFacts facts)
+    {
+        if (facts.Occasion != PlanOccasion.Due)
+        {
+            return false;
+        }
+
+        var isProposed = facts.Open.Any(open => open.State == PlanState.Proposed);
+        return facts.Episodes.Open.Any(episode => episode.IsOver ? !episode.HasLasted : isProposed && episode.Seconds > 0);
+    }
+
+    // One that is running already gives way in the rollout, which lets its migrations in flight finish.
+    private static PlanDecision.Propose BeforeLowPriority(PlanDecision.Propose proposal, PlanFacts facts)
+    {
         var lowPriority = facts.Open.Where(open => open is { IsLowPriority: true, State: PlanState.Approved or PlanState.Scheduled });
-        var proposal = approved ?? new PlanDecision.Propose(result);
         return proposal with { Withdrawn = [.. lowPriority.Select(open => (open.Id, Withdrawal.GivesWay))] };
+    }
+
+    private static OpenPlan? Standing(PlanFacts facts, PlanningResult result)
+    {
+        // A plan whose overload has ended still says that it is due, so it gives way to one that names the past.
+        var isPrecaution = result.Findings is [{ Basis: FindingBasis.History }, ..];
+        bool IsOutdated(OpenPlan open) => isPrecaution && !open.IsPrecaution && !StandingPlan.IsUseful(
+            Valuation.Of(open.Plan, facts.Input.For(open.Basis) with { History = null }, facts.Settings.Planning));
+
+        var proposed = facts.Open.Where(open => open is { State: PlanState.Proposed, IsLowPriority: false } && !IsOutdated(open)).ToList();
+        if (result.Plan is { } plan && proposed.Find(open => IsSame(open.Plan, plan)) is { } same)
+        {
+            return same;
+        }
+
+        // Without a forecast, nothing says whether the peak of a predictive plan will come.
+        var input = facts.Input;
+        var waiting = proposed.FindLast(open => open.Plan.Kind == Planner.Reactive
+            || (open.Plan.Kind == Planner.Predictive && input.Scores.Reactive is null));
+        return input.Only is null && waiting is not null
+            && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, facts.Settings.Planning) ? waiting : null;
     }
 
     private static PlanDecision WithoutPlan(PlanFacts facts, PlanningResult result)
     {
         var (input, options) = (facts.Input, facts.Settings.Planning);
         var waiting = facts.Open.LastOrDefault(open => input.Only is null && open is { IsLowPriority: true, State: PlanState.Proposed });
-        if (facts.Occasion == PlanOccasion.Recompute)
-        {
-            return LowPriority(facts, waiting) ?? (PlanDecision)new PlanDecision.Rest(result);
-        }
-
-        if (waiting is not null)
+        if (waiting is not null && facts.Occasion != PlanOccasion.Recompute)
         {
             return RebalancePlanner.WhyWithdrawn(waiting.Plan, input, options) is { } why
                 ? new PlanDecision.Rest(result) { Withdrawn = [(waiting.Id, why)] }
                 : new PlanDecision.Keep(result, waiting);
         }
 
-        return Staying(facts, result, options) is { } kept ? new PlanDecision.Keep(result, kept) : new PlanDecision.Rest(result);
+        var isAlone = facts.Open.All(open => open == waiting || open.Plan.Kind == SteeringPlanner.Kind);
+        if (facts.Occasion == PlanOccasion.Requested || !isAlone || RebalancePlanner.Run(input, options) is not { } regrouping)
+        {
+            return new PlanDecision.Rest(result);
+        }
+
+        // A policy schedules such a plan only when it is new, so an operator who unschedules it is not overruled.
+        var verdict = AutoApply.Decide(facts.Settings.Values, PolicySearch.FactsOf(regrouping, facts), input.Now);
+        return new PlanDecision.Propose(regrouping, facts.Occasion == PlanOccasion.Due && verdict.Approves ? verdict : null);
     }
 
-    private static PlanDecision.Propose? LowPriority(PlanFacts facts, OpenPlan? replaced) =>
-        facts.Open.All(open => open == replaced || open.Plan.Kind == SteeringPlanner.Kind)
-        && RebalancePlanner.Run(facts.Input, facts.Settings.Planning) is { } result
-            ? new PlanDecision.Propose(result)
-            : null;
-
-    private static OpenPlan? Staying(PlanFacts facts, PlanningResult result, PlanningOptions options) =>
-        facts.Input.Only is null
-        && facts.Open.Where(open => open.State == PlanState.Proposed)
-            .LastOrDefault(open => open.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Manual)) is { } waiting
-        && WaitingPlan.Stays(waiting.Plan, facts.Input, result, options)
-            ? waiting
-            : null;
+    private static bool IsOvertaken(OpenPlan scheduled, PlanningInput input)
+    {
+        var after = Evaluation.Of(Without(input, scheduled)).With(scheduled.Plan.Moves, scheduled.Plan.Transfers);
+        return after.Baseline.HotSpots(1).Any(subject => Benefit.IsRelieved(after, subject, 1));
+    }
 
     private static bool IsSame(Plan one, Plan other) =>
         one.Moves.Select(m => (m.Segment, m.From, m.To)).SequenceEqual(other.Moves.Select(m => (m.Segment, m.From, m.To)))

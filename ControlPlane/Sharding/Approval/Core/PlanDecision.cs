@@ -12,9 +12,6 @@ internal abstract record PlanDecision(PlanningResult Result)
     /// <summary>The input without the withdrawn plans' actions, as the planner saw it.</summary>
     public PlanningInput? Planned { get; init; }
 
-    /// <summary>Empty unless the step ran on its own behalf.</summary>
-    public IReadOnlyList<CheckedHotSpot> HotSpots { get; init; } = [];
-
     /// <summary>Store the plan. It replaces the waiting ones that <see cref="PlanSuccession"/> names.</summary>
     /// <param name="Approval">Set if a policy approves it now.</param>
     /// <param name="CutFrom">The size of the whole plan, if this is a part of one.</param>

@@ -11,6 +11,11 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <param name="IsDeferredByPolicy">A policy has scheduled it for a later time.</param>
 internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDeferredByPolicy = false)
 {
+    public PlanBasis Basis { get; init; } = PlanBasis.Forecast;
+
+    /// <summary>Its reason is an overload of the last days.</summary>
+    public bool IsPrecaution { get; init; }
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 }
 
@@ -21,9 +26,6 @@ internal enum PlanOccasion
     Due,
 
     Requested,
-
-    /// <summary>Imbalance has lasted, so only a low-priority plan is wanted.</summary>
-    Rebalance,
 
     /// <summary>A low-priority plan is recomputed on request, unless a hot spot needs a plan.</summary>
     Recompute,

@@ -8,26 +8,23 @@ internal static class PolicySearch
 {
     /// <summary>Null if no policy approves any, or if none of it is due yet.</summary>
     /// <param name="input">What the planner made <paramref name="whole"/> from.</param>
-    /// <param name="whole">The plan for the whole need, which two-person rules judge.</param>
-    public static PlanDecision.Propose? Run(PlanFacts facts, PlanningInput input, List<CheckedHotSpot> spots, PlanningResult whole)
+    /// <param name="whole">The plan for the whole need.</param>
+    public static PlanDecision.Propose? Run(PlanFacts facts, PlanningInput input, PlanningResult whole)
     {
-        var need = new PlanSize(whole.Plan!.ActionCount, whole.Figures.Bytes);
-        AutoApplyVerdict Judge(PlanningResult result) =>
-            AutoApply.Decide(facts.Settings.Values, FactsOf(result, facts) with { CutFrom = need }, input.Now);
-
-        // Planning again keeps a move together with those that make room for it, which cutting the plan would not.
-        IEnumerable<PlanningResult> candidates = Judge(whole).Approves ? [whole] : facts.Settings.Values.Policies
-            .Where(policy => policy.Enabled && facts.Settings.Values.AutoApply).Select(policy => Within(policy, facts, input, spots))
-            .Where(result => result.Plan is not null && Judge(result).Approves).OrderBy(result => Excess(result, input));
-        foreach (var result in candidates)
+        if (!facts.Settings.Values.AutoApply || !facts.Settings.Values.Policies.Any(policy => policy.Enabled))
         {
-            if (Due(result, input, facts) is { } due)
-            {
-                return new PlanDecision.Propose(due, Judge(result), ReferenceEquals(due, whole) ? default : need);
-            }
+            return null;
         }
 
-        return null;
+        // A measured overload gets a short round of its own. All else gets the next plan.
+        var options = facts.Settings.Planning with { MaxRefusals = 0 };
+        if (input.ForOverloadedNow() is { } now && Planner.Run(now, options) is { Plan: not null } round
+            && Best(facts, now, round) is { } approved)
+        {
+            return approved;
+        }
+
+        return Best(facts, input, whole);
     }
 
     /// <summary>What policies judge a result by.</summary>
@@ -42,7 +39,28 @@ internal static class PolicySearch
             SpentBytes = facts.SpentBytes,
         };
 
-    private static PlanningResult Within(AutoApplyPolicy policy, PlanFacts facts, PlanningInput input, List<CheckedHotSpot> spots)
+    // Planning again keeps a move together with those that make room for it, which cutting the plan would not.
+    private static PlanDecision.Propose? Best(PlanFacts facts, PlanningInput input, PlanningResult whole)
+    {
+        // The rule of two-person approval judges the whole need.
+        var need = new PlanSize(whole.Plan!.ActionCount, whole.Figures.Bytes);
+        AutoApplyVerdict Judge(PlanningResult result) =>
+            AutoApply.Decide(facts.Settings.Values, FactsOf(result, facts) with { CutFrom = need }, input.Now);
+
+        var candidates = facts.Settings.Values.Policies.Where(policy => policy.Enabled).Select(policy => Within(policy, facts, input))
+            .Where(result => result.Plan is not null && Judge(result).Approves).OrderByDescending(result => result.Value);
+        foreach (var result in candidates)
+        {
+            if (Due(result, input, facts) is { Plan: { } plan } due)
+            {
+                return new PlanDecision.Propose(due, Judge(result), plan.ActionCount < need.Actions ? need : default);
+            }
+        }
+
+        return null;
+    }
+
+    private static PlanningResult Within(AutoApplyPolicy policy, PlanFacts facts, PlanningInput input)
     {
         bool Allows(string action) => policy.Actions is not { Count: > 0 } actions || actions.Contains(action);
         var budget = policy.MaxBytesPerDay - (facts.SpentBytes?.GetValueOrDefault(policy.Name) ?? 0) ?? long.MaxValue;
@@ -51,30 +69,18 @@ internal static class PolicySearch
         {
             MaxMoves = Math.Min(facts.Settings.Planning.MaxMoves, policy.MaxMoves),
             MaxBytes = mayCopy ? Math.Clamp(budget, 0, Math.Min(facts.Settings.Planning.MaxBytes, policy.MaxBytes)) : 0,
-            MaxRefusals = 0,
         };
 
-        // A measured overload gets the policy's few moves first. Predicted ones get the next plan.
-        var isAnyMeasured = spots.Exists(spot => spot.State == HotSpotState.Measured);
-        var narrowed = input.Restraining(facts.Restraints) with
+        var narrowed = input.Restraining(facts.Restraints.Select(restraint => restraint.Node)) with
         {
             LeadersStay = input.LeadersStay || !Allows(PlanActions.Transfer),
             IsUnattended = true,
             MaxIncomingBytes = PlanDoubts.MaxIncomingBytes(facts.Cluster),
+            MinConfidence = facts.IsEstimated ? double.PositiveInfinity : policy.MinConfidence,
+            History = facts.IsEstimated ? null : input.History,
         };
-        var predicted = spots.FindAll(spot => spot.State == HotSpotState.Predicted);
-        if (isAnyMeasured && predicted.Count > 0 && Planner.Run(narrowed.Holding(predicted), options) is { Plan: not null } urgent)
-        {
-            return urgent;
-        }
-
-        return Planner.Run(narrowed.Holding(predicted.Where(spot => facts.IsEstimated || spot.Confidence < policy.MinConfidence)), options);
+        return Planner.Run(narrowed, facts.Restraints.Count > 0 ? options with { MaxRefusals = 0 } : options);
     }
-
-    // The overload that a result leaves, relative to the limits.
-    private static double Excess(PlanningResult result, PlanningInput input) =>
-        result.Nodes.Sum(node => double.MaxNumber(0, (node.After / input.Scores.ComfortZone) - 1))
-        + result.Shards.Sum(shard => Math.Max(0, (shard.AfterMillicores / input.Scores.ThresholdMillicores) - 1));
 
     // The rest is left to newer forecasts.
     private static PlanningResult? Due(PlanningResult result, PlanningInput input, PlanFacts facts)

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
@@ -8,13 +9,30 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <summary>Narrows a planner's input to the hot spots and nodes that may be acted on.</summary>
 internal static class SearchScope
 {
-    public static PlanningInput Holding(this PlanningInput input, IEnumerable<CheckedHotSpot> spots) =>
-        input with { Held = input.Held.Concat(spots.Select(spot => (spot.Subject.Name, spot.Subject.Resource))).ToHashSet() };
+    /// <summary>
+    /// The nodes that a plan is offloading, or on which it may be missing its promise. Their next plan needs a new measurement.
+    /// </summary>
+    public static List<NodeId> Settling(PlanFacts facts)
+    {
+        // A restraint begins only with the first move.
+        var starting = facts.Open.Where(open => open is { State: PlanState.Approved or PlanState.Running }
+            && open.Plan.Kind is Planner.Predictive or Planner.Reactive && facts.Input.Now - open.Plan.MadeAt < LoadWindow.DefaultLasting);
+        var offloaded = facts.Input.Scores.Members.Where(node => facts.Episodes.Of(node.Member.Name) is { IsOver: true })
+            .Select(node => node.Member.Id).Where(node => starting.Any(open => facts.Input.Offloads(open.Plan, node)));
+        return [.. facts.Restraints.Where(restraint => !restraint.IsMiss).Select(restraint => restraint.Node).Union(offloaded)];
+    }
+
+    /// <summary>A plan for the subjects whose overload is measured now; null if there are none.</summary>
+    public static PlanningInput? ForOverloadedNow(this PlanningInput input)
+    {
+        var over = input.Episodes?.Open.Where(episode => episode.IsOver).Select(episode => episode.Subject).ToHashSet();
+        return over is { Count: > 0 } ? input with { Sources = over } : null;
+    }
 
     /// <summary>Nothing leaves these nodes, not even to make room for another's load.</summary>
-    public static PlanningInput Restraining(this PlanningInput input, IEnumerable<Restraint> restraints)
+    public static PlanningInput Restraining(this PlanningInput input, IEnumerable<NodeId> restrained)
     {
-        var (map, nodes) = (input.Scores.Map, restraints.Select(restraint => restraint.Node).ToHashSet());
+        var (map, nodes) = (input.Scores.Map, restrained.ToHashSet());
         var alive = Placement.Alive(input.Scores.Members);
         var shards = map.Shards.Where(shard => nodes.Contains(Placement.LeaderOf(shard, alive))).Select(shard => shard.Id).ToHashSet();
         var segments = input.Scores.Segments.Select(score => score.Segment).Where(segment => shards.Contains(map.OwnerOf(segment)));
@@ -23,18 +41,6 @@ internal static class SearchScope
             Pinned = input.Pinned.Concat(segments).ToHashSet(),
             ReplicasChanging = input.ReplicasChanging.Concat(shards).ToHashSet(),
         };
-    }
-
-    /// <summary>A primary that a SCAN or the like fills at the moment takes nothing, although its outlook has room.</summary>
-    public static PlanningInput SparingBusyTargets(this PlanningInput input)
-    {
-        var busy =
-            from node in input.Scores.Members
-            let capacity = node.Member.Capacity.CpuMillicores
-            where node.TakesLoad && capacity > 0 && node.PassingMillicores > PlanLimits.Far * capacity
-            where node.Use?.CpuMillicores > input.Scores.ComfortZone * capacity
-            select node.Member.Id;
-        return input with { Excluded = input.Excluded.Concat(busy).ToHashSet() };
     }
 
     public static bool Offloads(this PlanningInput input, Plan plan, NodeId node)

@@ -79,18 +79,8 @@ internal sealed class LoadConditions(
     // With the calm minute that ends an episode, this is less than the hold time. So a saturation that stays is not said to move.
     private bool HasJustCooled(Episode node) => node is { WasFelt: true, IsOver: false } && !(node.EndedAt < board.MadeAt.AddSeconds(-30));
 
-    private string ProgressOf(string name, FindingResource resource)
-    {
-        if (relief.Running(name, resource) is { } plan)
-        {
-            return $"Plan {plan.Id[..4]} is running to relieve it.";
-        }
-
-        return resource == FindingResource.Cpu && episodes.Of(name) is { } open && episodes.Against(open).LastOrDefault() is { } failed
-            ? $"Plan {failed.Plan[..4]} {(failed.State == RemedyState.Lapsed ? "moved load that soon ended" : "has not paid off yet")}, "
-                + "so the next plan waits for longer. To act now, request one under Plans, or with POST /api/v1/plans."
-            : "";
-    }
+    private string ProgressOf(string name, FindingResource resource) =>
+        relief.Running(name, resource) is { } plan ? $"Plan {plan.Id[..4]} is running to relieve it." : "";
 
     private IEnumerable<Condition> OfShards()
     {
@@ -135,9 +125,7 @@ internal sealed class LoadConditions(
         var nodes = ahead.Nodes.Zip(ahead.Members, (score, member) => (Score: score, member.Member.Name))
             .Where(node => node.Score.PeakRatio > Far * board.ComfortZone);
 
-        // An overload that is too unlikely for a plan is no reason for an incident either.
-        var evidence = new HotSpotEvidence(new PlanningInput(ahead.MadeAt, ahead, []), episodes);
-        var likely = evidence.HotSpots.Where(spot => spot.Resource is null && !evidence.IsDoubtful(spot)).Select(s => s.Name).ToHashSet();
+        var likely = LikelyOverloads.Of(ahead);
         foreach (var (score, name) in nodes.Where(node => likely.Contains(node.Name)))
         {
             yield return Of(name, name, $"{Label(name)} is predicted to exceed its CPU comfort zone", score.CrossesAt);

@@ -35,7 +35,7 @@ internal static class PlanConditions
 
     public static IEnumerable<Condition> OfPlans(IEnumerable<StoredPlan> plans, FleetState state)
     {
-        foreach (var plan in plans.Where(plan => !plan.IsLowPriority))
+        foreach (var plan in plans.Where(plan => !plan.IsLowPriority && plan is not { IsPrecaution: true, State: PlanState.Proposed }))
         {
             var name = plan.Id[..4];
             if (plan.State == PlanState.Proposed)

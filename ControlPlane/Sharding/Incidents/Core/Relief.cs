@@ -11,8 +11,8 @@ internal sealed record Relief(IReadOnlyList<StoredPlan> Plans, FleetState State,
 {
     public static readonly Relief None = new([], FleetState.Unknown, 0);
 
-    /// <summary>A scale-out is planned for later.</summary>
-    public bool IsGrowthPlanned { get; init; }
+    /// <summary>When a scale-out that is planned for later starts; null if there is none.</summary>
+    public DateTimeOffset? GrowthAt { get; init; }
 
     public bool IsGrowing => Plans.Any(plan => IsUnderWay(plan) && Grows(plan));
 
@@ -24,7 +24,8 @@ internal sealed record Relief(IReadOnlyList<StoredPlan> Plans, FleetState State,
     /// <summary>A plan covers it, though that may wait for its time or for approval.</summary>
     /// <param name="dueAt">When the overload begins. A plan that ends before then leaves it to the next plan.</param>
     public bool IsPlanned(string name, FindingResource resource, DateTimeOffset? dueAt) =>
-        IsGrowthPlanned || Plans.Any(plan => Relieves(plan, name, resource) || plan.Findings.PlannedUntil <= dueAt);
+        (GrowthAt is not null && !(dueAt < GrowthAt))
+            || Plans.Any(plan => Relieves(plan, name, resource) || plan.Findings.PlannedUntil <= dueAt);
 
     private static bool IsUnderWay(StoredPlan plan) =>
         plan.State == PlanState.Done || (plan.State is PlanState.Approved or PlanState.Running && plan.Findings.Wait?.IsHold != true);

@@ -10,7 +10,7 @@ internal static class Overloads
     {
         var load = LoadOf(board);
         return Enumerable.Range(0, seconds / 5)
-            .Aggregate(before ?? EpisodeLog.Empty, (log, _) => EpisodeTracker.Next(log, load, board.MadeAt, TimeSpan.FromSeconds(5), []));
+            .Aggregate(before ?? EpisodeLog.Empty, (log, _) => EpisodeTracker.Next(log, load, board.MadeAt, TimeSpan.FromSeconds(5)));
     }
 
     public static ClusterLoad LoadOf(ScoreBoard board) =>

@@ -120,18 +120,19 @@ public sealed class OrdinaryDayTests
 
         var run = await PlayAsync(scenario with { Policy = Policy with { Enabled = false } });
 
-        Assert.True(run.Proposed.ToList() is [{ State: PlanState.Expired }], run.ToString());
+        Assert.True(run.Proposed.Where(plan => plan.Findings[0].Recurrence is null)
+            .ToList() is [{ State: PlanState.Expired }], run.ToString());
     }
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task Lasting_work_without_a_key_moves_nothing()
+    public async Task Slots_move_away_from_lasting_work_without_a_key()
     {
         var day = new Day(1);
 
         var run = await PlayAsync(day.With((tenant, _) => day.Usual[tenant], 0) with { Scan = (node, _) => node == 0 ? 0.35 : 0 });
 
-        Assert.True(!run.Proposed.Any() && run.PredictedPeaks[0] > 0.75, run.ToString());
+        Assert.True(run.Executed == 1 && run.MovedSegments.Count() <= 3, run.ToString());
     }
 
     [Fact]

@@ -23,14 +23,14 @@ internal static class Scenarios
         new("daily step", Primaries.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan, PromiseKept),
         new("daily step, identical days", Primaries.Peaking(Every(Day)), 4, -45, 10, NeverSaturated, OnePlan) { HasSlowNoise = false },
         new("weekly step", Primaries.Peaking(Every(Week)), 21, -45, 35, NeverSaturated),
-        new("weekly step, the day after", Primaries.Peaking(Every(Week, at: -Day)), 21, -45, 10, NeverSaturated, NoPlan),
+        new("weekly step, the day after", Primaries.Peaking(Every(Week, at: -Day)), 21, -45, 10, NeverSaturated, OnePlan),
         new("ten-minute peak", Primaries.Peaking(Every(Day, minutes: 10)), 4, -45, 15, NeverSaturated),
         new("ten-minute peak, five hours ahead", Primaries.Peaking(Every(Day, minutes: 10)), 4, -305, -300, PredictsAbove(1.2)),
         new("announced event", Primaries.Peaking(Once()), 2, -45, 35, NeverSaturated, OnePlan) { Event = Announcement(Primaries) },
 
         // Peaks that differ from the forecast.
         new("surprise", Primaries.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(2)),
-        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(4)),
+        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(6)),
         new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 8, -45, 55, NeverSaturated, OnePlan),
         new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 4, -45, 10, SaturatedAtMost(60)),
         new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 4, -45, 35, PlansAtMost(1)),

@@ -82,7 +82,7 @@ public sealed class ClumpTests
         var plan = Run(Case(50)).Plan!;
         var begun = Case(50) with { UnderWay = [new MoveUnderWay(plan.Moves[0].Segment, plan.Moves[0].From, plan.Moves[0].To)] };
 
-        Assert.Empty(SecondLook.At(begun, Options, plan, new HashSet<int> { 2 }, PlanBasis.Forecast));
+        Assert.Empty(MoveReview.Of(begun, Options, plan, new HashSet<int> { 2 }, PlanBasis.Forecast));
     }
 
     private static PlanningResult Run(PlanningInput input)

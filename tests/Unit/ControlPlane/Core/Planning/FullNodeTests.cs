@@ -18,9 +18,9 @@ public sealed class FullNodeTests
         var result = Worded.Run(input, Options);
 
         Assert.True(result.Basis.IsUrgent);
-        Assert.InRange(result.Nodes.Max(node => node.After), 0, 0.75);
+        Assert.InRange(result.Nodes[0].After, 0, 0.75);
         Assert.Empty(PlanVerifier.Violations(input, result, Options));
-        Assert.Empty(SecondLook.At(input, Options, result.Plan!, result.Plan!.Moves.Select(move => move.Number).ToHashSet(), result.Basis));
+        Assert.Empty(MoveReview.Of(input, Options, result.Plan!, result.Plan!.Moves.Select(move => move.Number).ToHashSet(), result.Basis));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class FullNodeTests
         Assert.Equal([1.2, 1.21], result.Nodes.Select(node => Math.Round(node.After, 2)).Order());
         Assert.EndsWith("The cluster cannot carry this load.", result.Reason, StringComparison.Ordinal);
         Assert.Empty(PlanVerifier.Violations(input, result, Options));
-        Assert.Empty(SecondLook.At(input, Options, result.Plan!, result.Plan!.Moves.Select(move => move.Number).ToHashSet(), result.Basis));
+        Assert.Empty(MoveReview.Of(input, Options, result.Plan!, result.Plan!.Moves.Select(move => move.Number).ToHashSet(), result.Basis));
     }
 
     [Fact]

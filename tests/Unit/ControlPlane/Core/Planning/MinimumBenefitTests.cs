@@ -20,7 +20,7 @@ public sealed class MinimumBenefitTests
         var result = Planner.Run(input, options);
 
         Assert.Single(result.Plan!.Moves);
-        Assert.True(WaitingPlan.Stays(result.Plan, input, result, options));
+        Assert.True(StandingPlan.Stays(result.Plan, input, result, options));
     }
 
     [Theory]

@@ -25,7 +25,7 @@ public sealed class PlanTimetableTests
     public void What_takes_long_begins_early_enough_to_be_done_before_the_limit_is_passed()
     {
         // Two moves of 2 h 47 min at 12 MB/s, with half as much in reserve: the trough, four hours before, is too late.
-        var plan = Worded.Run(Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(120_000_000_000L, 8)] }, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
+        var plan = Worded.Run(Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(120_000_000_000L, 8)] }, Options with { MaxBytes = long.MaxValue / 2, MaxMoves = 2 }).Plan!;
 
         Assert.Equal([ClusterCase.Now.AddMinutes(20), ClusterCase.Now.AddMinutes(20)], plan.Moves.Select(m => m.StartAt!.Value));
     }
@@ -35,7 +35,7 @@ public sealed class PlanTimetableTests
     {
         // 2 h 47 min each at 12 MB/s, as it is above.
         var slow = Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(60_000_000_000L, 8)], NodeBytesPerSecond = 6_000_000 };
-        var plan = Worded.Run(slow, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
+        var plan = Worded.Run(slow, Options with { MaxBytes = long.MaxValue / 2, MaxMoves = 2 }).Plan!;
 
         Assert.Equal([ClusterCase.Now.AddMinutes(20), ClusterCase.Now.AddMinutes(20)], plan.Moves.Select(m => m.StartAt!.Value));
     }

@@ -59,7 +59,7 @@ public sealed class RandomPlanTests
             var result = Worded.Run(input, options);
             if (result.Plan is { } plan)
             {
-                Assert.Empty(SecondLook.At(input, options, plan, Enumerable.Range(1, plan.ActionCount).ToHashSet(), result.Basis));
+                Assert.Empty(MoveReview.Of(input, options, plan, Enumerable.Range(1, plan.ActionCount).ToHashSet(), result.Basis));
             }
         }
     }

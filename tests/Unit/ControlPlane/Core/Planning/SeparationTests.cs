@@ -47,7 +47,7 @@ public sealed class SeparationTests
 
     [Fact]
     public void Other_hot_spots_are_removed_by_the_same_plan() => Assert.Equal(
-        [400.0, 60.0, 60.0, 430.0],
+        [400.0, 400.0, 60.0, 90.0],
         After(Run(new ClusterCase { Nodes = 4, Shards = 4 }.With(1, 400, 400).With(3, 60, 60).With(4, 30).Plan())));
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class SeparationTests
         var input = new ClusterCase().With(1, 400, 400).With(2, 10).Plan();
         var result = Run(input);
 
-        Assert.True(WaitingPlan.Stays(result.Plan!, input, result, Options));
+        Assert.True(StandingPlan.Stays(result.Plan!, input, result, Options));
     }
 
     [Fact]
@@ -93,9 +93,9 @@ public sealed class SeparationTests
         var result = Run(new ClusterCase().With(1, 150, 150).With(2, 10).Plan());
         var later = new ClusterCase().With(1, 150, 150).With(2, 200).Plan();
 
-        var objections = SecondLook.At(later, Options, result.Plan!, Numbers(result.Plan!), result.Basis);
+        var objections = MoveReview.Of(later, Options, result.Plan!, Numbers(result.Plan!), result.Basis);
 
-        Assert.False(Assert.Single(objections).Value.IsNeedless);
+        Assert.Equal(ObjectionKind.Harmful, Assert.Single(objections).Value.Kind);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class SeparationTests
         Assert.Equal([], PlanVerifier.Violations(input, result, options));
         if (result.Plan is { } plan)
         {
-            Assert.Empty(SecondLook.At(input, options, plan, Numbers(plan), result.Basis));
+            Assert.Empty(MoveReview.Of(input, options, plan, Numbers(plan), result.Basis));
         }
 
         return result;

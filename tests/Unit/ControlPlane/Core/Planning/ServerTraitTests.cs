@@ -15,8 +15,8 @@ public sealed class ServerTraitTests
     [InlineData(LoadSplit.Sample, false, true)]
     [InlineData(LoadSplit.Learning, false, false)]
     [InlineData(LoadSplit.Guess, false, false)]
-    [InlineData(LoadSplit.Counters, true, false)]
-    internal void No_plan_rests_on_key_counts_or_answers_load_without_a_key(LoadSplit split, bool isKeyless, bool plans) => Assert.Equal(
+    [InlineData(LoadSplit.Counters, true, true)]
+    internal void No_plan_rests_on_key_counts(LoadSplit split, bool isKeyless, bool plans) => Assert.Equal(
         plans, Plan((member, n) => n == 0 ? member with { Split = split, IsMostlyKeyless = isKeyless } : member).Plan is not null);
 
     [Fact]

@@ -143,7 +143,7 @@ public sealed class ImportCorrectorTests : IDisposable
     public async Task A_surge_does_not_scale_a_new_import()
     {
         await ImportAsync();
-        await episodes.UpdateAsync(_ => new([new("n1", true, null, Start) { Risen = [0] }], []), default);
+        await episodes.UpdateAsync(_ => new([new("n1", true, null, Start) { Risen = [0] }]), default);
 
         await ServeAsync(minutes: 3, readsPerSecond: 5000, micros: 20);
 

@@ -37,7 +37,7 @@ public sealed class ControlStepTests
     }
 
     [Theory]
-    [InlineData(5, 10, false)]
+    [InlineData(5, 10, true)]
     [InlineData(45, 50, true)]
     [InlineData(300, 305, false)]
     [InlineData(300, 400, true)]
@@ -51,39 +51,6 @@ public sealed class ControlStepTests
     [Fact]
     public void No_plan_is_stored_while_the_last_one_is_being_measured() =>
         Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
-
-    [Theory]
-    [InlineData(900, 300, 20, 0, false)]
-    [InlineData(900, 300, 35, 0, true)]
-    [InlineData(960, 300, 10, 0, true)]
-    [InlineData(770, 300, 150, 0, false)]
-    [InlineData(770, 300, 250, 0, true)]
-    [InlineData(1000, 720, 5, 0, false)]
-    [InlineData(1000, 720, 50, 0, true)]
-    [InlineData(1000, 300, 65, 1, false)]
-    [InlineData(1000, 300, 85, 1, true)]
-    public void A_surprise_gets_a_plan_once_that_would_have_paid(double load, double peers, int seconds, int failures, bool isPlanned)
-    {
-        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
-            .With(1, [.. Enumerable.Repeat(load / 10, 10)]).With(2, peers).With(3, peers).Plan();
-        var failed = new Remedy("abcd", ClusterCase.Now, 6, ["n3"], Shift.None, 1, 0) { State = RemedyState.Lapsed };
-        var episodes = Overloads.Of(input.Scores, seconds, new([], [.. Enumerable.Repeat(failed, failures)]));
-
-        var decision = ControlStep.Decide(Facts(input, Policy) with { Episodes = episodes });
-
-        Assert.Equal(isPlanned, decision is PlanDecision.Propose);
-    }
-
-    [Theory]
-    [InlineData(1, true)]
-    [InlineData(0.5, false)]
-    public void After_an_overload_a_load_that_is_predicted_for_now_gets_its_plan_as_soon_as_it_is_measured(double measured, bool isPlanned)
-    {
-        var input = new ClusterCase { Threshold = 900, MeasuredRatio = measured }.With(1, 280, 280, 280).With(2, 100).Plan();
-        var episodes = Overloads.Of(input.Scores, 5, new([new("n2", true, null, ClusterCase.Now) { TotalHarm = 50 }], []));
-
-        Assert.Equal(isPlanned, ControlStep.Decide(Facts(input, Policy) with { Episodes = episodes }) is PlanDecision.Propose);
-    }
 
     [Fact]
     public void A_request_does_not_wait() =>
@@ -168,19 +135,33 @@ public sealed class ControlStepTests
     }
 
     [Theory]
-    [InlineData(690, 0.08, 3, HotSpotState.Predicted)]
-    [InlineData(690, 0.2, 3, HotSpotState.Doubtful)]
-    [InlineData(760, 0.2, 3, HotSpotState.Predicted)]
-    [InlineData(760, 0.2, 20, HotSpotState.Doubtful)]
-    [InlineData(900, 0.2, 20, HotSpotState.Predicted)]
-    internal void A_mild_overload_in_an_unreliable_forecast_gets_no_plan(double peak, double error, int step, HotSpotState state)
+    [InlineData(0, true)]
+    [InlineData(0.9, false)]
+    public void A_policy_leaves_a_forecast_with_too_little_confidence_to_a_person(double minConfidence, bool isApproved)
     {
-        var input = new ClusterCase { Threshold = 2000, Spread = error, Correlation = 1, Shape = k => k >= step ? peak / 400 : 1 }
+        var input = new ClusterCase { Threshold = 2000, Spread = 0.2, Correlation = 1, Shape = k => k >= 3 ? 2.2 : 1 }
             .With(1, 100, 100, 100, 100).With(2, 50).Plan();
+        var values = Start.Values with { Policies = [new("sure", true, 100, long.MaxValue, minConfidence, 0)] };
 
-        var decision = ControlStep.Decide(Facts(input, People));
+        var proposal = Assert.IsType<PlanDecision.Propose>(ControlStep.Decide(Facts(input, People with { Values = values })));
 
-        Assert.Equal((state, state == HotSpotState.Predicted), (Assert.Single(decision.HotSpots).State, decision is PlanDecision.Propose));
+        Assert.Equal(isApproved, proposal.Approval is not null);
+    }
+
+    [Theory]
+    [InlineData(0.2, false)]
+    [InlineData(1, true)]
+    public void A_plan_that_a_policy_has_deferred_is_withdrawn_when_its_peak_comes_early(double measured, bool isOvertaken)
+    {
+        static PlanningInput At(double ratio) =>
+            new ClusterCase { Threshold = 900, MeasuredRatio = ratio, Shape = k => k >= 6 ? 1 : 0.2 }.With(1, 300, 300, 300).With(2, 50)
+                .Plan();
+        var plan = Worded.Run(At(0.2), new()).Plan!;
+        var input = At(measured) with { UnderWay = [.. plan.Moves.Select(move => new MoveUnderWay(move.Segment, move.From, move.To))] };
+
+        var decision = ControlStep.Decide(Facts(input, Policy) with { Open = [new(plan.Hash, PlanState.Scheduled, plan, true)] });
+
+        Assert.Equal(isOvertaken, decision.Withdrawn.Contains((plan.Hash, Withdrawal.Overtaken)));
     }
 
     private static Restraint On(int node, bool isMiss) => new(ClusterCase.Node(node), $"n{node}", "abcdef", isMiss);

@@ -174,7 +174,7 @@ public sealed class ManualPlanTests : HotShardCase
     {
         await MeasureAsync(World);
         await MoveAsync(0);
-        await World.Get<EpisodeStore>().UpdateAsync(_ => new([new("n1", true, null, Now) { Load = load }], []), default);
+        await World.Get<EpisodeStore>().UpdateAsync(_ => new([new("n1", true, null, Now) { Load = load }]), default);
 
         World.Real.Advance(World.Clock.ToReal(TimeSpan.FromDays(days)));
         await World.Job().TurnAsync(default);

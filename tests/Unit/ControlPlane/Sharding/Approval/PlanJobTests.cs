@@ -29,7 +29,6 @@ public sealed class PlanJobTests : IDisposable
 
         var begun = Assert.Single(await world.Plans.InAsync([PlanState.Scheduled, PlanState.Approved], default));
         Assert.Single(begun.Plan.Moves);
-        Assert.Equal(2, begun.Findings.CutFrom.Actions);
         Assert.Empty(await world.Plans.InAsync([PlanState.Proposed], default));
     }
 

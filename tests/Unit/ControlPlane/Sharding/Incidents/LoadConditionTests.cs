@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.Shared.Contracts;
@@ -66,11 +67,21 @@ public sealed class LoadConditionTests
         Assert.Equal(isNamed, MainCause.OfGrowth(terms, "n1").Contains("user:", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(14, false)]
+    [InlineData(21, true)]
+    public void A_scale_out_takes_care_only_of_the_overloads_after_its_start(int dueHour, bool isPlanned)
+    {
+        var relief = Relief.None with { GrowthAt = ClusterCase.Now.AddHours(20) };
+
+        Assert.Equal(isPlanned, relief.IsPlanned("n1", FindingResource.Cpu, ClusterCase.Now.AddHours(dueHour)));
+    }
+
     [Fact]
     public void A_scale_out_that_is_planned_mutes_nothing_that_is_measured()
     {
         var board = new ClusterCase { Use = n => new NodeUse(n == 1 ? 990 : 10, n == 2 ? 859L << 20 : 0, 0, 0) }.Loaded(10, 10).Board();
-        var planned = Relief.None with { IsGrowthPlanned = true };
+        var planned = Relief.None with { GrowthAt = ClusterCase.Now };
 
         var found = new LoadConditions(Reports.State(), board, Overloads.Of(board), planned, ClusterTerms.OwnNodes, _ => null).Find();
 

@@ -21,7 +21,8 @@ internal sealed class ControlWorld
     public ControlWorld(IWorldCase situation)
     {
         (Situation, Cluster, Second, end) = (situation, situation.Layout, situation.Start, situation.End);
-        (random, Owners, Leaders) = (Draws.From(situation.Seed, 3), [.. Cluster.Owners], [.. Cluster.Holders.Select(servers => servers[0])]);
+        (random, Owners, Leaders) =
+            (Draws.From(situation.Seed, 3), [.. Cluster.Owners], [.. Cluster.Holders.Select(servers => servers[0])]);
         (noise, Served, Used) = (new double[Owners.Length], new double[Owners.Length], new (double, double)[Cluster.Servers]);
     }
 
@@ -107,7 +108,8 @@ internal sealed class ControlWorld
 
         foreach (var (shard, load) in shards.Index())
         {
-            Array.ForEach(Cluster.Holders[shard], server => demand[server] += server == Leaders[shard] ? load : Cluster.FollowerShare * load);
+            Array.ForEach(Cluster.Holders[shard], server => demand[server] += server == Leaders[shard]
+                ? load : Cluster.FollowerShare * load);
         }
 
         var (harm, utilisation) = (0.0, new double[demand.Length]);
@@ -134,7 +136,8 @@ internal sealed class ControlWorld
 
     private void StartJobs()
     {
-        bool IsFree(WorldMove move) => !jobs.Exists(job => job.Servers.Contains(Leaders[move.From]) || job.Servers.Contains(Leaders[move.To]));
+        bool IsFree(WorldMove move) =>
+            !jobs.Exists(job => job.Servers.Contains(Leaders[move.From]) || job.Servers.Contains(Leaders[move.To]));
         while (jobs.Count < MaxJobs && queued.Find(IsFree) is { } first)
         {
             var bytes = 0L;

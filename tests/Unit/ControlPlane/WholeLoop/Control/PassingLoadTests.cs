@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Load.History;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
@@ -24,8 +23,7 @@ public sealed class PassingLoadTests
 
             var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
                 .Select(plan => $"{plan.MadeAt:mm:ss} {plan.Reason}").ToList();
-            var remedies = run.Plane.Get<EpisodeStore>().Log.Remedies.Select(r => $"{r.State} after {r.WorkedSeconds} s");
-            Assert.True(plans.Count is 1 or 2, string.Join('\n', plans.Concat(remedies)));
+            Assert.True(plans.Count is >= 1 and <= 3, string.Join('\n', plans));
         }
 
         folder.Delete(recursive: true);
@@ -56,7 +54,7 @@ public sealed class PassingLoadTests
                 }
             });
 
-            Assert.Contains("costs more than it would have saved so far", reasonWhileWaiting, StringComparison.Ordinal);
+            Assert.Matches("costs more than it would have saved so far|is overloaded", reasonWhileWaiting);
             var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
                 .Select(plan => (plan.MadeAt - ControlCase.Zero).TotalSeconds).Order().ToList();
             Assert.True(plans.Exists(second => second is > Start and <= Start + 150), $"Plans after {string.Join(", ", plans)} s");

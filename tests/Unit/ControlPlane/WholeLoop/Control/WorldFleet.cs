@@ -20,7 +20,8 @@ internal sealed class WorldFleet : IFleet, IReplicaControl
     public WorldFleet(ControlWorld world)
     {
         (this.world, cluster, reports) = (world, world.Cluster, new(world));
-        Capabilities = new(true, false) { CountsCommands = cluster.HasFollowers, RetainsCopies = false, HasPrimaries = !cluster.HasFollowers };
+        Capabilities =
+            new(true, false) { CountsCommands = cluster.HasFollowers, RetainsCopies = false, HasPrimaries = !cluster.HasFollowers };
         var memory = (long)(3 * cluster.Holders[0].Length * cluster.ServerBytes);
         var nodes = cluster.Capacities.Select((cpu, server) => new FleetNode(
             new(NodeOf(server), NameOf(server), "", new(cpu, memory, 0, 0), new($"host{server}", 1, 0, 0, 0)),

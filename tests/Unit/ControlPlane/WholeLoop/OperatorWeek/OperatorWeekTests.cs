@@ -12,7 +12,7 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
 public sealed class OperatorWeekTests(ITestOutputHelper output)
 {
     /// <summary>Fewer seeds need not reach every situation.</summary>
-    private const int SeedsForCoverage = 60;
+    private const int SeedsForCoverage = 80;
 
     [Theory]
     [InlineData(1)]

@@ -4,13 +4,17 @@ using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.ControlPlane.WholeLoop;
 
 namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
-/// <summary>All load is on four segments of s-01: uneven at 50 millicores each, and over the threshold of 250 at 70.</summary>
-public sealed class RebalanceWatchTests : IDisposable
+/// <summary>
+/// Segments 0 and 2 of s-01 are each used together with a segment of s-02. With its two other busy segments, s-01 is within its threshold
+/// of 250 at 30 millicores each, and over it at 70.
+/// </summary>
+public sealed class RegroupingTests : IDisposable
 {
-    private const int Uneven = 50;
+    private const int Calm = 30;
     private const int Hot = 70;
     private static readonly int[] Loaded = [0, 2, 4, 6];
 
@@ -18,7 +22,11 @@ public sealed class RebalanceWatchTests : IDisposable
     private readonly PlanJob job;
     private int reports;
 
-    public RebalanceWatchTests() => job = world.Job();
+    public RegroupingTests()
+    {
+        job = world.Job();
+        world.Patterns.Known = [new SegmentLink(new(0), new(1), 200), new SegmentLink(new(2), new(3), 200)];
+    }
 
     public void Dispose()
     {
@@ -27,42 +35,35 @@ public sealed class RebalanceWatchTests : IDisposable
     }
 
     [Fact]
-    public async Task A_plan_comes_after_six_hours_without_a_break_and_then_keeps_waiting()
+    public async Task A_plan_needs_six_hours_of_history_and_then_keeps_waiting()
     {
+        await AddHistoryAsync(5);
         Assert.Null(await AfterAsync(0));
-        Assert.Null(await AfterAsync(3, millicores: 5));
-        Assert.Null(await AfterAsync(3));
-        Assert.Null(await AfterAsync(5));
 
-        var plan = (await AfterAsync(1))!;
+        var plan = await ProposedAsync();
 
         Assert.Equal((RebalancePlanner.Kind, PlanState.Proposed), (plan.Plan.Kind, plan.State));
         Assert.Equal(world.Clock.GetUtcNow().AddHours(9), plan.StartAt);
         Assert.Equal(plan.Id, (await AfterAsync(1))!.Id);
     }
 
-    [Theory]
-    [Trait("Tier", "Slow")]
-    [InlineData(true, 7 * 24)]
-    [InlineData(false, 24)]
-    public async Task The_next_plan_waits_a_week_after_a_rejection_and_a_day_after_an_expiry(bool rejects, int hours)
+    [Fact]
+    public async Task The_next_plan_waits_a_week_after_a_rejection()
     {
         var plan = await ProposedAsync();
-        if (rejects)
-        {
-            Assert.True((await world.Desk.RejectAsync(plan.Id, null, "ann", "not now", default)).Done);
-        }
+        Assert.True((await world.Desk.RejectAsync(plan.Id, null, "ann", "not now", default)).Done);
 
-        Assert.Null(await AfterAsync(rejects ? 0 : 11));
         Assert.Null(await AfterAsync(1));
-        Assert.Null(await AfterAsync(hours - 2));
+        world.Real.Advance(TimeSpan.FromHours((7 * 24) - 2));
+        await AddHistoryAsync(7);
+        Assert.Null(await AfterAsync(0));
         Assert.NotNull(await AfterAsync(1));
     }
 
     [Theory]
-    [InlineData(false, "Expired")]
-    [InlineData(true, "Stale")]
-    public async Task A_hot_spot_gets_its_plan_at_once(bool isScheduled, string ends)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_hot_spot_gets_its_plan_at_once(bool isScheduled)
     {
         var plan = await ProposedAsync();
         if (isScheduled)
@@ -72,17 +73,7 @@ public sealed class RebalanceWatchTests : IDisposable
 
         var urgent = (await AfterAsync(1, Hot))!;
 
-        Assert.Equal((Planner.Predictive, ends), (urgent.Plan.Kind, (await world.FindAsync(plan.Plan)).State.ToString()));
-    }
-
-    [Fact]
-    public async Task A_waiting_plan_for_a_hot_spot_is_never_replaced()
-    {
-        await AfterAsync(0);
-        var urgent = await world.ProposeAsync(PlanWorld.Of("hot", 0));
-
-        Assert.Null(await world.Maker.RebalanceAsync(PlanJob.By, default));
-        Assert.Equal(PlanState.Proposed, (await world.FindAsync(urgent.Plan)).State);
+        Assert.Equal((Planner.Predictive, PlanState.Stale), (urgent.Plan.Kind, (await world.FindAsync(plan.Plan)).State));
     }
 
     [Fact]
@@ -125,20 +116,27 @@ public sealed class RebalanceWatchTests : IDisposable
 
     private async Task<StoredPlan> ProposedAsync()
     {
-        await AfterAsync(0);
-        return (await AfterAsync(6))!;
+        await AddHistoryAsync(7);
+        return (await AfterAsync(0))!;
     }
 
-    // Makes a forecast with its trough nine hours ahead, lets the job react, and returns the one open plan.
-    private async Task<StoredPlan?> AfterAsync(int hours, int millicores = Uneven)
+    private async Task AddHistoryAsync(int hours)
     {
-        world.Real.Advance(TimeSpan.FromHours(hours));
-        var now = world.Clock.GetUtcNow();
-        if (reports == 0)
+        if (!world.Intake.IsStarted)
         {
             await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
         }
 
+        var end = ForecastInput.Floor(world.Clock.GetUtcNow()).AddHours(-2);
+        await world.History.RemoveSourceAsync(1, default);
+        await world.History.WriteSourceAsync(SimulatedHistory.Of(_ => new double[64], end.AddHours(-hours), end, false), default);
+    }
+
+    // Makes a forecast with its trough nine hours ahead, lets the job react, and returns the one open plan.
+    private async Task<StoredPlan?> AfterAsync(int hours, int millicores = Calm)
+    {
+        world.Real.Advance(TimeSpan.FromHours(hours));
+        var now = world.Clock.GetUtcNow();
         var measured = Loaded.Select(segment => Reports.Load(segment, 1000, 0, cpuMicros: 5000));
         await world.Intake.AcceptAsync(Reports.Report(Reports.N1, ++reports, now, [.. measured]), default);
         float[][] Loads(float ratio) =>

@@ -3,7 +3,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
-public sealed class WaitingPlanTests
+public sealed class StandingPlanTests
 {
     private static readonly PlanningOptions Options = new();
 
@@ -15,16 +15,16 @@ public sealed class WaitingPlanTests
         var newer = Worded.Run(input, Options);
 
         Assert.NotEqual(waiting.Moves[0].Segment, newer.Plan!.Moves[0].Segment);
-        Assert.True(WaitingPlan.Stays(waiting, input, newer, Options));
+        Assert.True(StandingPlan.Stays(waiting, input, newer, Options));
     }
 
     [Fact]
     public void It_gives_way_when_the_newer_one_leaves_clearly_less_overload()
     {
         var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
-        var input = Case(90, 80).Plan();
+        var input = new ClusterCase { Nodes = 4, Shards = 4 }.With(1, 40, 41, 30).With(2, 10).With(3, 80, 80).Plan();
 
-        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
+        Assert.False(StandingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class WaitingPlanTests
         var newer = Worded.Run(input, Options);
 
         Assert.Equal(stays, newer.Plan!.Moves.Select(m => m.Segment).SequenceEqual([moved]));
-        Assert.Equal(stays, WaitingPlan.Stays(waiting, input, newer, Options));
+        Assert.Equal(stays, StandingPlan.Stays(waiting, input, newer, Options));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class WaitingPlanTests
         var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case(10, 11).Plan();
 
-        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
+        Assert.False(StandingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class WaitingPlanTests
         var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case(40, 41).Plan() with { Excluded = new HashSet<NodeId> { ClusterCase.Node(2), ClusterCase.Node(3) } };
 
-        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
+        Assert.False(StandingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
 /// <summary>A plan that runs, under another forecast than the one that it was made from.</summary>
-public sealed class SecondLookTests
+public sealed class MoveReviewTests
 {
     private static readonly PlanningOptions Options = new();
 
@@ -24,11 +24,11 @@ public sealed class SecondLookTests
         var objections = Look(Cluster(20, 15, 25, 20).Plan());
 
         Assert.Equal(plan.Moves.Select(m => m.Number), objections.Keys.Order());
-        Assert.All(objections.Values, o => Assert.True(o.IsNeedless && o.Reason.Names("s-01", "80 millicores")));
+        Assert.All(objections.Values, o => Assert.True(o.Kind == ObjectionKind.Needless && o.Reason.Names("s-01", "80 millicores")));
     }
 
     [Fact]
-    public void Just_below_the_limit_a_plan_goes_on() => Assert.Empty(Look(Cluster(25, 20, 30, 22).Plan()));
+    public void Just_below_the_limit_a_plan_keeps_the_move_that_restores_its_headroom() => Assert.Single(Look(Cluster(25, 20, 30, 22).Plan()));
 
     [Fact]
     public void What_is_not_likely_to_pass_the_limit_is_needless_as_it_would_not_have_been_planned()
@@ -37,7 +37,7 @@ public sealed class SecondLookTests
         var newest = new ClusterCase { Nodes = 3, Shards = 3, Spread = 0.2 }.With(1, 22, 17, 27, 22).With(2, 10).With(3, 10).Plan();
 
         Assert.InRange(newest.Scores.Shards[0].Peak, 96, 100);
-        Assert.All(Look(newest).Values, o => Assert.True(o.IsNeedless));
+        Assert.All(Look(newest).Values, o => Assert.True(o.Kind == ObjectionKind.Needless));
         Assert.NotEmpty(Look(newest));
     }
 
@@ -54,7 +54,7 @@ public sealed class SecondLookTests
         var objections = Look(hot);
 
         Assert.Equal(plan.Moves.Where(m => m.To == to).Select(m => m.Number), objections.Keys.Order());
-        Assert.All(objections.Values, o => Assert.False(o.IsNeedless));
+        Assert.All(objections.Values, o => Assert.Equal(ObjectionKind.Harmful, o.Kind));
         Assert.Matches($"^{to} .* 1[0-9]+ millicores at 03:00", objections.Values.First().Reason);
     }
 
@@ -67,11 +67,11 @@ public sealed class SecondLookTests
         var plan = Worded.Run(Led(90).Plan(), Options).Plan!;
         Assert.Equal(2, plan.Transfers.Length);
 
-        Assert.Empty(SecondLook.At(Led(90).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
+        Assert.Empty(MoveReview.Of(Led(90).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
         var (first, second) = (plan.Transfers[0], plan.Transfers[1]);
         var begun = Led(90).Plan() with { TransfersUnderWay = [new TransferUnderWay(first.Shard, first.To)] };
-        Assert.Empty(SecondLook.At(begun, Options, plan, new HashSet<int> { second.Number }, PlanBasis.Forecast));
-        Assert.Equal([first.Number, second.Number], SecondLook.At(Led(20).Plan(), Options, plan, All(plan), PlanBasis.Forecast).Keys.Order());
+        Assert.Empty(MoveReview.Of(begun, Options, plan, new HashSet<int> { second.Number }, PlanBasis.Forecast));
+        Assert.Equal([first.Number, second.Number], MoveReview.Of(Led(20).Plan(), Options, plan, All(plan), PlanBasis.Forecast).Keys.Order());
     }
 
     [Fact]
@@ -81,8 +81,8 @@ public sealed class SecondLookTests
         var plan = Worded.Run(Led(80).Plan(), Options).Plan!;
         Assert.NotEmpty(plan.Transfers);
 
-        Assert.Empty(SecondLook.At(Led(80).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
-        Assert.All(SecondLook.At(Led(30).Plan(), Options, plan, All(plan), PlanBasis.Forecast).Values, o => Assert.True(o.IsNeedless));
+        Assert.Empty(MoveReview.Of(Led(80).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
+        Assert.All(MoveReview.Of(Led(30).Plan(), Options, plan, All(plan), PlanBasis.Forecast).Values, o => Assert.True(o.Kind == ObjectionKind.Needless));
     }
 
     [Fact]
@@ -96,9 +96,8 @@ public sealed class SecondLookTests
         var plan = Worded.Run(With(20, true), Options).Plan!;
         Assert.Equal(2, plan.Moves.Length);
 
-        Assert.Single(SecondLook.At(With(50, false), Options, plan, All(plan), PlanBasis.Forecast));
-        Assert.Equal([1, 2], SecondLook.At(With(50, true), Options, plan, All(plan), PlanBasis.Forecast).Keys.Order());
-        Assert.Empty(SecondLook.At(With(50, true) with { UnderWay = [new MoveUnderWay(plan.Moves[0].Segment, plan.Moves[0].From, plan.Moves[0].To)] }, Options, plan, new HashSet<int> { 2 }, PlanBasis.Forecast));
+        Assert.Equal([1, 2], MoveReview.Of(With(50, true), Options, plan, All(plan), PlanBasis.Forecast).Keys.Order());
+        Assert.Empty(MoveReview.Of(With(50, true) with { UnderWay = [new MoveUnderWay(plan.Moves[0].Segment, plan.Moves[0].From, plan.Moves[0].To)] }, Options, plan, new HashSet<int> { 2 }, PlanBasis.Forecast));
     }
 
     private static ClusterCase Cluster(params double[] first) => new ClusterCase { Nodes = 3, Shards = 3 }.With(1, first).With(2, 10).With(3, 10);
@@ -108,6 +107,6 @@ public sealed class SecondLookTests
     private IReadOnlyDictionary<int, Objection> Look(PlanningInput newest)
     {
         var plan = Worded.Run(made, Options).Plan!;
-        return SecondLook.At(newest, Options, plan, All(plan), PlanBasis.Forecast);
+        return MoveReview.Of(newest, Options, plan, All(plan), PlanBasis.Forecast);
     }
 }
