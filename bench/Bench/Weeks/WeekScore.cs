@@ -25,7 +25,8 @@ internal sealed class WeekMeter(ControlWorld world)
     private double unjudgedHarm;
     private int hotSeconds;
 
-    public WeekScore Score => new(world.Score.Harm - unjudgedHarm, hotSeconds / 60.0, world.Score.Moves, world.Transfers, world.Score.Bytes);
+    public WeekScore Score =>
+        new(world.Score.Harm - unjudgedHarm, hotSeconds / 60.0, world.Score.Moves, world.Transfers, world.Score.Bytes);
 
     /// <summary>The utilisation of the busiest server in the last poll.</summary>
     public double Highest => Enumerable.Range(0, world.Used.Length).Max(UtilisationOf);

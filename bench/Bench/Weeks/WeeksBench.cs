@@ -60,7 +60,8 @@ internal static class WeeksBench
         try
         {
             var traces = folder.GetFiles("*.csv*").OrderBy(file => file.Name).Select(file => TenantTrace.Read(file.FullName)).ToList();
-            var cases = WeekShape.All.SelectMany(shape => traces.SelectMany(trace => salts.Select(salt => new WeekCase(trace, shape, salt))))
+            var cases =
+                WeekShape.All.SelectMany(shape => traces.SelectMany(trace => salts.Select(salt => new WeekCase(trace, shape, salt))))
                 .Where(week => week.Name.Contains(match, StringComparison.Ordinal)).ToList();
             return cases.Count > 0 ? cases : throw new InvalidDataException($"No case of the traces in {folder} matches \"{match}\".");
         }
