@@ -106,8 +106,11 @@ internal static class PlanQueries
         {
             if (plan.Plan.Moves.ElementAtOrDefault(number - 1) is { } move)
             {
-                moves.Add(new PastMove(move.Segment, move.From, move.To, at) { WasCancelled = !isDone,
-                    AnsweredMeasuredLoad = plan.IsForMeasuredLoad });
+                moves.Add(new PastMove(move.Segment, move.From, move.To, at)
+                {
+                    WasCancelled = !isDone,
+                    AnsweredMeasuredLoad = plan.IsForMeasuredLoad,
+                });
             }
             else if (isDone && plan.Plan.TransferOf(number) is { } transfer)
             {

@@ -30,8 +30,12 @@ internal sealed class Proposals(ControlWorld world, WeekMeter meter)
     {
         Observe([]);
         var judged = predictions.FindAll(prediction => prediction.Second < world.Second);
-        return score with { Lives = lives, Predicted = judged.Count,
-            CameTrue = judged.Count(p => meter.WasOverloadedNear(p.Server, p.Second)) };
+        return score with
+        {
+            Lives = lives,
+            Predicted = judged.Count,
+            CameTrue = judged.Count(p => meter.WasOverloadedNear(p.Server, p.Second)),
+        };
     }
 
     private void NotePrediction(StoredPlan plan)

@@ -45,18 +45,20 @@ internal static class MoveReview
             .Concat(plan.Moves.Select(m => (m.Number, Change: now.ChangeOf(m))))
             .Where(action => left.Contains(action.Number) && action.Change is not null).ToDictionary(a => a.Change!.Value, a => a.Number);
 
-        // Without a forecast, the load that a predictive plan is for may still come.
-        var mayBeNeedless = input.Scores.Reactive is null || plan.Kind == Planner.Reactive;
-        Dictionary<Change, Objection> Under(PlanningInput demand, bool isPlanned) =>
+        Dictionary<Change, Objection> Under(PlanningInput demand, bool isPlanned, bool mayBeNeedless) =>
             Review(WholePlan(now, demand, plan, left, options, isPlanned).With(numbers.Keys), Units(now, plan, numbers), mayBeNeedless);
 
-        // An action is dropped only if it has no value both ways: with load that lasts and some tolerance, and as the planner saw it.
+        // Without a forecast, the load that a predictive plan is for may still come.
+        var knowsDemand = input.Scores.Reactive is null || plan.Kind == Planner.Reactive;
         var found = basis.IsDrain
-            ? DrainReview.Of(now.With(numbers.Keys), basis) : Under(now.Model.Input with { Episodes = null }, isPlanned: true);
+            ? DrainReview.Of(now.With(numbers.Keys), basis)
+            : Under(now.Model.Input with { Episodes = null }, isPlanned: true, mayBeNeedless: knowsDemand);
+
+        // An action is dropped only if it has no value both ways: with load that lasts and some tolerance, and as the planner saw it.
         if (found.Count > 0 && !basis.IsDrain)
         {
             var until = basis.IsNear ? input.Now + basis.Ahead : DateTimeOffset.MaxValue;
-            var strict = Under(now.Model.Input with { PlannedUntil = until }, isPlanned: false);
+            var strict = Under(now.Model.Input with { PlannedUntil = until }, isPlanned: false, mayBeNeedless: true);
             found = found.Where(one => strict.ContainsKey(one.Key)).ToDictionary();
         }
 

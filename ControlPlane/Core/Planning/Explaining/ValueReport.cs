@@ -82,7 +82,12 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
         var unit = subject.IsNode ? subject.Limit / subject.Capacity : subject.Limit;
         var finding = Diagnosis.Of(after, subject, 1) with
         {
-            Kind = FindingKind.Overload, At = at, PeakAt = at, Before = unit * easing.Before, After = unit * easing.After, Measured = null,
+            Kind = FindingKind.Overload,
+            At = at,
+            PeakAt = at,
+            Before = unit * easing.Before,
+            After = unit * easing.After,
+            Measured = null,
             Basis = easing.Set.Kind == ScenarioKind.Present ? FindingBasis.Measured : FindingBasis.Forecast,
         };
         return easing.Set.Kind != ScenarioKind.History ? finding
@@ -117,12 +122,12 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
         var leader = action.IsTransfer ? action.To : after.LeaderOf(action.To);
         var target = past.Subject.IsNode && leader >= 0 ? after.Model.Resources[leader][0] : after.Model.Subjects[action.To];
         var peak = found.LoadsOf(target)[found.ExposureOf(target).RangeOf(ScenarioKind.History)].Max();
+        var unit = target is { IsNode: true, Capacity: > 0 } ? target.Capacity : 1;
         return cause with
         {
             Source = FindingOf(past),
             Share = share,
-            Target = Diagnosis.Of(after, target, 1) with { After = target is { IsNode: true, Capacity: > 0 }
-                ? peak / target.Capacity : peak },
+            Target = Diagnosis.Of(after, target, 1) with { After = peak / unit },
             MakesRoomFor = null,
         };
     }

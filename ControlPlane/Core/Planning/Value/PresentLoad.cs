@@ -19,7 +19,7 @@ internal sealed class PresentLoad
     public PresentLoad(Evaluation placement)
     {
         (board, measured) = (placement.Model.Input.Scores, placement.Model.Input.Scores.Measured);
-        var samples = Samples();
+        var samples = Samples(placement.Model.Input.Episodes?.Open.Max(episode => (double?)episode.Seconds) ?? 0);
         var layers = Edges.Prepend(0).Zip(Edges).Select(edge => Layer.Of(samples, edge.First, edge.Second)).OfType<Layer>().ToList();
         Ages = [.. layers.Select(layer => (layer.From, layer.To))];
         Served = FieldOf(1, (role, segment, _) => Latest(role, segment, samples[0].Sample));
@@ -48,7 +48,7 @@ internal sealed class PresentLoad
         segment < newest.Of(role).Length && newest.Of(role)[segment] is >= 0 and var load ? load : board.Field.Means(role, segment)[0];
 
     // Newest first: the window's samples, and then the buckets of the last hour that lie before it.
-    private List<(double From, double To, LoadSample Sample)> Samples()
+    private List<(double From, double To, LoadSample Sample)> Samples(double oldestOverload)
     {
         var (samples, age) = (new List<(double, double, LoadSample)>(), 0.0);
         var pace = LoadWindow.DefaultLasting / (measured.Window?.Lasting ?? LoadWindow.DefaultLasting);
@@ -64,6 +64,12 @@ internal sealed class PresentLoad
             var follower = measured.RecentFollowerCpu.ElementAtOrDefault(^(back + 1)) ?? [];
             samples.Add(
                 (Math.Max(age, newest + (back * length)), newest + ((back + 1) * length), new(ForecastInput.Bucket, cpu, follower)));
+        }
+
+        // An overload can be older than the measurements, as after a restart or in a replay.
+        if (samples[^1] is var (_, end, oldest) && oldestOverload > end)
+        {
+            samples.Add((end, oldestOverload, oldest));
         }
 
         return samples;

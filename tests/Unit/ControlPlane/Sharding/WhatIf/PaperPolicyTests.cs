@@ -15,13 +15,13 @@ public sealed class PaperPolicyTests
     [Fact]
     public void Reactive_relieves_an_overload_after_it_was_seen()
     {
-        // From minute 10 on n1 bears 800: seen at minute 11, moved within that minute, relieved from minute 12 on.
+        // From minute 10 on n1 bears 800: confirmed at minute 12, moved within that minute, relieved from minute 13 on.
         var loads = PaperCase.Of(30, m => m < 10 ? [100, 100, 100] : [400, 400, 100]);
 
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
-        Assert.Equal(PaperCase.Start.AddMinutes(11), Assert.Single(result.Moves).AskedAt);
-        Assert.Equal(2, result.OverloadNodeMinutes, 9);
+        Assert.Equal(PaperCase.Start.AddMinutes(12), Assert.Single(result.Moves).AskedAt);
+        Assert.Equal(3, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
@@ -33,19 +33,19 @@ public sealed class PaperPolicyTests
         var result = PaperCase.Run(cluster, PaperCase.Of(30, _ => [400, 100, 400], followRatio: 0.1), ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
         Assert.Equal((1, 0), (result.Transfers, result.Moves.Count));
-        Assert.Equal(1, result.OverloadNodeMinutes, 9);
+        Assert.Equal(2, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
-    public void Leadership_that_was_transferred_rests()
+    public void Leadership_comes_to_rest_even_without_a_cooldown()
     {
-        // Shards 1 and 2 take turns at being hot, ten minutes each, and shard 3 fits only beside the one that is not.
+        // Shards 1 and 2 take turns at being hot, ten minutes each, and shard 3 does not fit beside a hot one.
         var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
         var loads = PaperCase.Of(60, m => m / 10 % 2 == 0 ? [500, 50, 300] : [50, 500, 300], followRatio: 0.1);
         PaperResult Run(double minutes) => PaperCase.Run(cluster, loads, ControlReplay.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = minutes, ReturnTransferMinutes = minutes }));
 
-        // With the cooldown, each shard changes its leader once at most.
-        Assert.InRange(Run(120).Transfers, 1, 3);
+        // One node can lead both, since they are never hot together.
+        Assert.Equal((2, 2), (Run(1).Transfers, Run(120).Transfers));
     }
 
     [Fact]
