@@ -11,8 +11,8 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
 /// </summary>
 public sealed class OperatorWeekTests(ITestOutputHelper output)
 {
-    /// <summary>Fewer seeds need not reach every situation.</summary>
-    private const int SeedsForCoverage = 80;
+    /// <summary>A run of this many seeds goes on until it has reached every situation, since a change redraws rare ones.</summary>
+    private const int SeedsForCoverage = 60, MostExtraSeeds = 140;
 
     [Theory]
     [InlineData(1)]
@@ -51,13 +51,15 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     public async Task Many_weeks_go_as_the_operator_decided()
     {
         var runs = new List<Run>();
-        foreach (var seed in Enumerable.Range(Given("SHARDCONSOLE_SOAK_FIRST", 1), Given("SHARDCONSOLE_SOAK_CASES", SeedsForCoverage)))
+        var (first, seeds) = (Given("SHARDCONSOLE_SOAK_FIRST", 1), Given("SHARDCONSOLE_SOAK_CASES", SeedsForCoverage));
+        string[] situations = [.. Enum.GetNames<Situation>(), .. Enum.GetNames<StartKind>(), .. ScaleInCheck.Situations];
+        string[] Missing() => seeds < SeedsForCoverage ? [] : [.. situations.Except(runs.SelectMany(run => run.Story.Reached))];
+        while (runs.Count < seeds || (Missing().Length > 0 && runs.Count < seeds + MostExtraSeeds))
         {
-            runs.Add(await RunAsync(seed));
+            runs.Add(await RunAsync(first + runs.Count));
         }
 
-        var reached = Enum.GetNames<Situation>().Concat(Enum.GetNames<StartKind>()).Concat(ScaleInCheck.Situations)
-            .ToDictionary(name => name, name => runs.Count(run => run.Story.Reached.Contains(name)));
+        var reached = situations.ToDictionary(name => name, name => runs.Count(run => run.Story.Reached.Contains(name)));
         output.WriteLine($"RESULT week seeds={runs.Count} {string.Join(' ', reached.Select(count => $"{count.Key}={count.Value}"))}");
         var failed = runs.FindAll(run => run.Story.Violations.Count > 0);
         if (failed.Count > 0)
@@ -65,7 +67,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
             Assert.Fail($"{failed.Count} of {runs.Count} weeks failed.\n{string.Join('\n', ByRule(failed))}\n\n{Tell(failed[0])}");
         }
 
-        Assert.Empty(reached.Where(count => count.Value == 0 && runs.Count >= SeedsForCoverage).Select(count => count.Key));
+        Assert.Empty(Missing());
     }
 
     [Fact]
