@@ -119,13 +119,25 @@ internal sealed class Valuation
         return worth;
     }
 
-    // Copying takes CPU too, so a node that is already over its limit is filled only half as far.
     private static Harm? FilledBy(Exposure exposure, float[] after)
     {
-        var (node, before) = (exposure.Subject, exposure.Baseline[0]);
+        var (node, before) = (exposure.Subject, exposure.Baseline);
+        bool Exceeds(int scenario, double most) => after[scenario] > Math.Max(most, (1 + 1e-5) * before[scenario]);
+        if (!node.IsNode)
+        {
+            return null;
+        }
+
+        // Copying takes CPU too, so a node that is already over its limit is filled only half as far.
         var full = PlanLimits.Full * node.Capacity;
-        var most = before > node.Limit ? (node.Limit + full) / 2 : full;
-        return node.IsNode && after[0] > Math.Max(most, (1 + 1e-5) * before) ? new Harm(node, 0, after[0]) : null;
+        if (Exceeds(0, before[0] > node.Limit ? (node.Limit + full) / 2 : full))
+        {
+            return new Harm(node, 0, after[0]);
+        }
+
+        // A saturated source serves less than its clients ask for, and the target would get the rest.
+        var present = exposure.RangeOf(ScenarioKind.Present).Start.Value;
+        return node.Resource is null && Exceeds(present, node.Capacity) ? new Harm(node, 0, after[present]) : null;
     }
 
     private void Apply(Change change)

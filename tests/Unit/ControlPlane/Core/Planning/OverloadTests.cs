@@ -94,6 +94,24 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_key_whose_estimated_demand_would_saturate_its_target_stays()
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3, CpuMillicores = 100, HasForecast = false, Base = node => node > 1 ? 41 : 0 }
+            .With(1, 45, 55).With(2, 1).With(3, 1);
+        var input = cluster.Input();
+        var saturated = input with
+        {
+            Members = [input.Members[0] with { IsSaturated = true }, .. input.Members.Skip(1)],
+            Measured = input.Measured with { Saturated = [true, true, false, false] },
+        };
+
+        var result = Run(cluster.Plan() with { Scores = Scorer.Run(saturated, new() { ThresholdMillicores = 200 }) });
+
+        // What the key is served now would fit: 42 + 45.
+        Assert.Null(result.Plan);
+    }
+
+    [Fact]
     public void A_hot_shard_its_leader_and_its_follower_are_one_finding()
     {
         var cluster = new ClusterCase
