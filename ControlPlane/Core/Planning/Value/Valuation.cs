@@ -119,7 +119,7 @@ internal sealed class Valuation
         return worth;
     }
 
-    private static Harm? FilledBy(Exposure exposure, float[] after)
+    private Harm? FilledBy(Exposure exposure, float[] after)
     {
         var (node, before) = (exposure.Subject, exposure.Baseline);
         bool Exceeds(int scenario, double most) => after[scenario] > Math.Max(most, (1 + 1e-5) * before[scenario]);
@@ -128,9 +128,9 @@ internal sealed class Valuation
             return null;
         }
 
-        // Copying takes CPU too, so a node that is already over its limit is filled only half as far.
+        // Copying takes CPU too, so a node is filled only half as far if it, or the whole cluster, is already over its limit.
         var full = PlanLimits.Full * node.Capacity;
-        if (Exceeds(0, before[0] > node.Limit ? (node.Limit + full) / 2 : full))
+        if (Exceeds(0, before[0] > node.Limit || shared.IsClusterOver ? (node.Limit + full) / 2 : full))
         {
             return new Harm(node, 0, after[0]);
         }
@@ -193,6 +193,11 @@ internal sealed class Valuation
     private sealed class Shared(Evaluation baseline, Demand demand, PlanningOptions options)
     {
         private readonly Exposure?[] exposures = new Exposure?[baseline.Model.Subjects.Length];
+        private bool? isClusterOver;
+
+        /// <summary>Whether the nodes together serve more than their CPU limits allow.</summary>
+        public bool IsClusterOver => isClusterOver ??= baseline.Model.Resources.Select(node => node[0]).Where(cpu => cpu.IsLimited)
+            .Sum(cpu => ExposureOf(cpu).Baseline[0] - cpu.Limit) > 0;
 
         public CopyPrice Price { get; } = new(baseline.Model, options);
 
