@@ -11,7 +11,7 @@ internal static class ApprovalRegistration
     /// <summary>Adds <see cref="IPlanDesk"/> and the job that plans after each forecast.</summary>
     public static IServiceCollection AddApproval(this IServiceCollection services, ApprovalOptions options, PlanningOptions planning) => services
         .AddSingleton(options).AddSingleton(planning).AddSingleton<PlanStore>().AddSingleton<PlanMaker>().AddSingleton<ReplacementPlans>().AddSingleton<MembershipPlans>().AddSingleton<PlanCheck>().AddSingleton<ICourseDesk, CourseDesk>()
-        .AddSingleton<PastLoadKeeper>().AddSingleton<EpisodeMonitor>().AddSingleton<PlanningInputs>().AddSingleton<PromiseMonitor>().AddSingleton<IPromises>(p => p.GetRequiredService<PromiseMonitor>())
+        .AddSingleton<PastLoadCache>().AddSingleton<EpisodeMonitor>().AddSingleton<PlanningInputs>().AddSingleton<PromiseMonitor>().AddSingleton<IPromises>(p => p.GetRequiredService<PromiseMonitor>())
         .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
         .AddSingleton<ISettingsDesk, SettingsDesk>()
         .AddSingleton<Func<CancellationToken, Task<(Plan, PlanEta)?>>>(p => async stop =>

@@ -21,7 +21,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 internal sealed class PlanningInputs(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
     ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes, CurrentFindings current,
-    PastLoadKeeper history)
+    PastLoadCache history)
 {
     /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
     public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)

@@ -99,7 +99,7 @@ internal sealed class Demand
             return Within(subject, scenario, 1, isReason: !isCalm);
         }).ToArray();
 
-        // Nobody knows when a surprise ends, so a plan's benefit counts it as an hour.
+        // The end of a surprise is unknown, so a plan's benefit counts it as an hour.
         var first = Math.Max(0, Array.FindIndex(layers, layer => layer.Weight > 0));
         layers[first] = layers[first] with { Minutes = assumed.TotalMinutes };
         return new(ScenarioKind.Present, present.Layers, layers);

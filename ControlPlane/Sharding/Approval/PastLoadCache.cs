@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Load.History;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Keeps the <see cref="PastLoad"/> in step with the history. Safe for concurrent use.</summary>
-internal sealed class PastLoadKeeper(HistoryStore history) : IDisposable
+internal sealed class PastLoadCache(HistoryStore history) : IDisposable
 {
     private readonly SemaphoreSlim gate = new(1, 1);
     private PastLoad past = new(0);
