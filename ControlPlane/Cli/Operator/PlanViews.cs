@@ -38,7 +38,8 @@ internal static class PlanViews
         [
             ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Waiting", plan.Held is null ? plan.Wait?.Detail : null),
             ("Reason", plan.Reason), ("Kind", plan.Purpose),
-            ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
+            ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"),
+            ("Time over limit", plan.HasPrediction && plan.MinutesOverBefore + plan.MinutesOverAfter > 0 ? benefit : null),
             ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
                 .Select(spot =>
                     $"{spot.Name} {PlanPhrases.Value(spot, spot.Before, terms)} -> {PlanPhrases.Value(spot, spot.After, terms)}"))),

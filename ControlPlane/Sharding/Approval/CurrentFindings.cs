@@ -87,6 +87,6 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
     // An urgent plan rests on the served load, which no page shows. Its own figures stand only while it is in time.
     private static bool FollowsScores(StoredPlan plan, PlanEta eta, ScoreBoard board) =>
         (eta.LateFor is not null && plan.Plan.Resize is null)
-        || (plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual
+        || ((plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual || plan.IsPrecaution)
             && plan.Findings.Basis is not { IsUrgent: true } && board.Reactive is null);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using ShardConsole.EndToEnd.Engines;
@@ -40,7 +41,8 @@ public sealed class OneStoryTests : IDisposable
         await rest.PostAsync(
             "/api/v1/events", new { name = "sale", rule = $"once {peak}", minutes = 150, zone = "UTC", scope = "all", factor = 1.1 });
         await Eventually.TrueAsync("the event is forecast", async () =>
-            (await rest.GetAsync("/api/v1/overview")).GetProperty("peakRatio").GetDouble() > 1.15);
+            (await rest.GetAsync("/api/v1/overview")).GetProperty("peakRatio") is { ValueKind: JsonValueKind.Number } ratio
+            && ratio.GetDouble() > 1.15);
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
