@@ -29,6 +29,8 @@ internal sealed class WeekRun : IAsyncDisposable
     /// <summary>To save time, the control step runs only after a forecast once all servers have been this idle for this long.</summary>
     private const double CalmUtilisation = 0.6, CalmSeconds = 120;
 
+    private const int ForecastSeconds = 300;
+
     private readonly WeekCase week;
     private readonly Way way;
     private readonly ControlWorld world;
@@ -64,7 +66,8 @@ internal sealed class WeekRun : IAsyncDisposable
     /// <summary>Receives a line for each change of a plan's state.</summary>
     public Action<string>? Trace { get; init; }
 
-    public int ForecastSeconds { get; init; } = 300;
+    /// <summary>The run disposes them. Without them, it forecasts from the load that it has measured.</summary>
+    public WeekForecasts? Forecasts { get; init; }
 
     private PlanStore Plans => plane.Get<PlanStore>();
 
@@ -93,6 +96,7 @@ internal sealed class WeekRun : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Forecasts?.Dispose();
         await plane.DisposeAsync();
         DataRegistration.CloseConnections(folder.DatabasePath);
         folder.Dispose();
@@ -117,7 +121,19 @@ internal sealed class WeekRun : IAsyncDisposable
             week.DemandAt((at - week.Origin).TotalSeconds, world.Owners).Segments, load => 1000 * load / SimulatedLoad.MicrosPerRequest(1));
         var frames = SimulatedHistory.Of(Rates, week.Origin.AddDays(-week.KnownDays), week.Origin, week.Layout.HasFollowers);
         await plane.Get<HistoryStore>().WriteSourceAsync(frames, default);
-        await plane.ForecastAsync();
+        await ForecastAsync();
+    }
+
+    private async Task ForecastAsync()
+    {
+        if (Forecasts is null)
+        {
+            await plane.ForecastAsync();
+            return;
+        }
+
+        await plane.Get<LoadIntake>().FlushAsync(default);
+        await plane.Get<ForecastStore>().SaveAsync(Forecasts.Next(), default);
     }
 
     private async Task PollAsync()
@@ -133,7 +149,7 @@ internal sealed class WeekRun : IAsyncDisposable
         var isForecastDue = world.Second % ForecastSeconds == 0;
         if (isForecastDue)
         {
-            await plane.ForecastAsync();
+            await ForecastAsync();
         }
 
         busyAt = meter.Highest > CalmUtilisation || world.IsMoving ? world.Second : busyAt;

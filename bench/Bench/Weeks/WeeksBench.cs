@@ -26,13 +26,14 @@ internal static class WeeksBench
             AllowMultipleArgumentsPerToken = true,
         };
         var match = Given.Text("--match", "", "Only the cases whose name contains this, such as large/six");
-        var minutes = Given.Whole("--forecast-minutes", 5, "The time between two forecasts. They take most of a run", least: 5);
+        var cache = new Option<string?>("--cache") { Description = "Keep the forecasts in this folder for later runs: 0.5 GB a case" };
+        var own = new Option<bool>("--own-forecasts") { Description = "Each run forecasts from its own measurements, which is slower" };
         var trace = new Option<bool>("--trace") { Description = "Print the history of each plan" };
         var save = new Option<string?>("--save") { Description = "Write the product's scores to this file" };
         var earlier = new Option<FileInfo>("--earlier") { Description = "The saved scores of another commit" }.AcceptExistingOnly();
         var command = new Command("weeks", "The whole loop on weeks of real tenants, beside no moves, a plain rule, a refit and hindsight.")
         {
-            data, salts, ways, match, minutes, trace, save, earlier,
+            data, salts, ways, match, cache, own, trace, save, earlier,
         };
         command.SetAction(async (given, cancellation) =>
         {
@@ -41,9 +42,10 @@ internal static class WeeksBench
                 return 1;
             }
 
+            var folder = given.GetValue(own) ? null : Directory.CreateDirectory(given.GetValue(cache) ?? Peer.Folder).FullName;
             var runs = cases.SelectMany(week => given.GetValue(ways)!.Select(way => new WeekRun(week, way)
             {
-                ForecastSeconds = 60 * given.GetValue(minutes),
+                Forecasts = folder is null ? null : ForecastsOf(week, folder),
                 Trace = given.GetValue(trace) ? Console.WriteLine : null,
             }));
             var scores = await PlayAsync(runs, given.GetValue(save), cancellation);
@@ -52,6 +54,17 @@ internal static class WeeksBench
             return 0;
         });
         return command;
+    }
+
+    private static WeekForecasts ForecastsOf(WeekCase week, string folder)
+    {
+        var path = Path.Combine(folder, $"{week.Name.Replace('/', '-')}.forecasts");
+        if (!File.Exists(path))
+        {
+            WeekForecasts.Record(week, path);
+        }
+
+        return new(week, path);
     }
 
     // Null after a message.
