@@ -27,13 +27,19 @@ internal static class EpisodeTracker
         return new([.. episodes.OfType<Episode>()]);
     }
 
+    /// <summary>The names of the shards and nodes whose latest reading exceeds their CPU limit.</summary>
+    public static HashSet<string> OverCpuLimit(ClusterLoad load) =>
+        [.. Readings(load).Where(reading => reading.Resource is null && IsOver(reading, load)).Select(reading => reading.Subject)];
+
+    private static bool IsOver(Reading reading, ClusterLoad load) => reading.Load > (reading.IsNode ? load.ComfortZone : 1);
+
     private static Episode? Next(Episode? episode, Reading reading, ClusterLoad load, DateTimeOffset now, double seconds)
     {
-        var (interval, isOver) = (load.Newest.Span.TotalSeconds * load.Pace, reading.Load > (reading.IsNode ? load.ComfortZone : 1));
+        var interval = load.Newest.Span.TotalSeconds * load.Pace;
 
         // Scores are refreshed between two polls, so part of a new reading's interval was already counted, at the earlier rate.
         var recounted = Math.Max(0, Math.Min(interval, Saturation.WindowMs / 1000.0) - seconds);
-        if (isOver)
+        if (IsOver(reading, load))
         {
             // A reading covers only its own interval. Before that, the lower of two readings is certain.
             var covered = Math.Min(seconds, interval);

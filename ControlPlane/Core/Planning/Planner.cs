@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.Shared.Plans;
 
@@ -96,5 +97,10 @@ internal static class Planner
         return isBetter && IsWorthIt(urgent.Found, options) ? urgent : usual;
     }
 
-    private static string KindOf(PlanningInput input) => input.Scores.Reactive is null ? Predictive : Reactive;
+    private static string KindOf(PlanningInput input) => input switch
+    {
+        { BalancesLeaders: true } => SteeringPlanner.Kind,
+        { Scores.Reactive: null } => Predictive,
+        _ => Reactive,
+    };
 }

@@ -96,6 +96,9 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>Leadership stays where it is: what carries the plan out can only move segments.</summary>
     public bool LeadersStay { get; init; }
 
+    /// <summary>The plan is one of leader balancing. No person reads it first, so it takes no node over its limit.</summary>
+    public bool BalancesLeaders { get; init; }
+
     /// <summary>Segments that must stay where they are.</summary>
     public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
 

@@ -35,9 +35,7 @@ internal sealed record PlanningOptions
     /// <summary>How long leader balancing leaves a shard alone after any leader transfer.</summary>
     public double SteeringRestMinutes { get; init; } = 2;
 
-    /// <summary>
-    /// Minimum benefit of a transfer by leader balancing, in minutes × relative excess, above 0. A busy shard needs up to twice as much.
-    /// </summary>
+    /// <summary>Scales the price of a transfer by leader balancing, above 0: with 0.016, it has to save twice as much harm.</summary>
     public double MinReliefPerSteering { get; init; } = 0.008;
 
     /// <summary>Adverse change in a shard's predicted peak that makes a plan stale once it has lost its value, as a ratio of that peak or of the sharding threshold, whichever is higher.</summary>

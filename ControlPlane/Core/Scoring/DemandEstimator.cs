@@ -55,9 +55,6 @@ internal sealed class DemandEstimator
     /// <summary>The forecast without the load that it did not foresee. The planner weighs that load by its age.</summary>
     public Outlook Foreseen() => Corrected(input.Measured, mayRaise: false);
 
-    /// <summary>The next five minutes, for leader balancing.</summary>
-    public Nowcast NextMinutes() => Nowcast.Of(input, options.ForecastMaxAgeMinutes);
-
     private static ForecastGap? GapOf(ScoreInput input)
     {
         if (input.Cpu?.Frame is not { } frame)

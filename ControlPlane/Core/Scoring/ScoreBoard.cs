@@ -29,16 +29,13 @@ internal sealed record ScoreBoard(
     /// <summary>Why the scores rest on a <see cref="ReactiveEstimate"/>; null if they rest on a forecast.</summary>
     public ForecastGap? Reactive => Outlook.Gap;
 
-    /// <summary>The shards and nodes that exceed their CPU limit now, by what is measured.</summary>
-    public IReadOnlyList<MeasuredOverload> MeasuredOverloads { get; init; } = [];
+    /// <summary>The names of the shards and nodes whose latest measurement exceeds their CPU limit.</summary>
+    public IReadOnlySet<string> OverNow { get; init; } = new HashSet<string>();
 
-    public bool IsOverNow => MeasuredOverloads.Count > 0;
+    public bool IsOverNow => OverNow.Count > 0;
 
     /// <summary>The predicted use of memory, disk I/O and network, for the nodes that have a limit.</summary>
     public IReadOnlyList<ResourceCourse> Resources => Outlook.Resources;
-
-    /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
-    public Nowcast? Nowcast { get; init; }
 
     /// <summary><see cref="DemandEstimator.Foreseen"/>; null if no measurement has raised the outlook.</summary>
     public Lazy<Outlook>? Foreseen { get; init; }

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -11,7 +12,7 @@ internal static class Scorer
     public static ScoreBoard Run(ScoreInput input, ScoringOptions options)
     {
         var estimator = new DemandEstimator(input, options);
-        var (outlook, nowcast) = (estimator.Expected(), estimator.NextMinutes());
+        var outlook = estimator.Expected();
         ScoreBoard Sustained()
         {
             var (sustained, measured) = estimator.Sustained();
@@ -20,7 +21,6 @@ internal static class Scorer
 
         return Board(input, options, outlook) with
         {
-            Nowcast = nowcast,
             Foreseen = outlook.Raised.Count > 0 ? new(estimator.Foreseen) : null,
             SustainedView = input.Measured.Window is null && !input.Measured.Saturated.Contains(true) ? null : new(Sustained),
         };
@@ -48,7 +48,7 @@ internal static class Scorer
     {
         var owned = OwnedSegments.Of(input.Map);
         var hosted = Placement.Hosted(input.Map, Placement.Alive(input.Members));
-        var overloads = MeasuredOverload.Of(input, options, outlook, owned, hosted);
+        var load = new ClusterLoad(input.Map, input.Members, input.Measured, options.ComfortZone, options.ThresholdMillicores);
         return new ScoreBoard(
             input.Now,
             input.Map,
@@ -63,7 +63,7 @@ internal static class Scorer
             ForecastAt = outlook.Gap is null ? input.Cpu!.Frame.MadeAt : null,
             Quantile = options.Quantile,
             Measured = input.Measured,
-            MeasuredOverloads = overloads,
+            OverNow = EpisodeTracker.OverCpuLimit(load),
         };
     }
 

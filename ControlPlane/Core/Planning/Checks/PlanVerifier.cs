@@ -212,8 +212,7 @@ internal static class PlanVerifier
             found.Add("the same plan has another hash");
         }
 
-        // Steering rests on no peak of the day, and no newer forecast makes it stale.
-        if (plan.Preconditions.ShardPeaks.Length != (plan.Kind == SteeringPlanner.Kind ? 0 : plan.Preconditions.ShardsUsed.Length)
+        if (plan.Preconditions.ShardPeaks.Length != plan.Preconditions.ShardsUsed.Length
             || plan.Moves.Any(m => !plan.Preconditions.ShardsUsed.Contains(m.From) || !plan.Preconditions.ShardsUsed.Contains(m.To)))
         {
             found.Add("the preconditions do not name every shard that is used");

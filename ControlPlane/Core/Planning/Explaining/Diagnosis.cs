@@ -48,8 +48,8 @@ internal static class Diagnosis
         var (before, model, board) = (after.Baseline, after.Model, after.Model.Input.Scores);
         var unit = subject.IsNode && subject.Capacity > 0 ? subject.Capacity : 1;
         var (peak, first) = (before.PeakStep(subject, steps), before.FirstOver(subject) is >= 0 and var over && over < steps ? over : -1);
-        var isMeasured = board.Reactive is not null || (first == 0 && subject.Resource is null
-            && board.MeasuredOverloads.Any(overload => overload.Subject == subject.Name && overload.IsUnforeseen));
+        var isMeasured = board.Reactive is not null || (first == 0 && subject.Resource is null && board.OverNow.Contains(subject.Name)
+            && model.ShardsOf(subject).Any(shard => board.Outlook.Raised.Contains(model.Map.Shards[shard].Id)));
         var kind = subject is { IsNode: true, Resource: null } && model.Members[subject.Owner].IsSaturated && first == 0
             ? FindingKind.Saturation
             : first >= 0 || after.Peak(subject, steps) > subject.Limit ? FindingKind.Overload

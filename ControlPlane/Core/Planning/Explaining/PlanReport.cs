@@ -146,8 +146,7 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         var judged = new[] { hot, sources, [.. Enumerable.Range(0, model.ShardCount)] }.FirstOrDefault(shards => shards.Count > 0);
 
         // An overload that is measured needs no forecast to be believed.
-        var measured = input.Scores.MeasuredOverloads.Select(overload => overload.Subject).ToHashSet();
-        bool IsMeasured(int shard) => model.SubjectsOf(shard).Any(subject => measured.Contains(subject.Name));
+        bool IsMeasured(int shard) => model.SubjectsOf(shard).Any(subject => input.Scores.OverNow.Contains(subject.Name));
         double Of(int shard) => IsMeasured(shard) ? 1 : input.Scores.Shards[shard].Confidence;
         double Weight(int shard) => input.Scores.Shards[shard].Peak + 1e-9;
         return judged is null ? 0 : judged.Sum(shard => Of(shard) * Weight(shard)) / judged.Sum(Weight);

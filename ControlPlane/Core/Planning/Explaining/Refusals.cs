@@ -97,7 +97,7 @@ internal sealed class Refusals(LocalSearch search, Valuation value, int steps)
             yield break;
         }
 
-        var unrelieved = UnrelievedNodes.Of(input, placement);
+        var unrelieved = UnrelievedNodes.Of(input);
         foreach (var shard in model.Hosted[source.Owner].Where(shard => placement.LeaderOf(shard) == source.Owner).Take(PerHotSpot))
         {
             foreach (var to in model.Holders[shard].Where(node => node != source.Owner).Take(1))

@@ -18,6 +18,9 @@ internal sealed class CopyPrice
     /// <summary>The value of <see cref="PlanningOptions.MinReliefPerCopy"/> at which these prices hold.</summary>
     private const double UsualRelief = 10;
 
+    /// <summary>The same for <see cref="PlanningOptions.MinReliefPerSteering"/>.</summary>
+    private const double UsualBalancingRelief = 0.008;
+
     /// <summary>The time that a move takes apart from copying loads neither server, so it counts as this share of copying.</summary>
     private const double OverheadShare = 1 / 6.0;
 
@@ -48,7 +51,8 @@ internal sealed class CopyPrice
 
         // Joining co-accesses makes a move cheaper, but never free.
         var copying = Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
-        return Math.Max(1e-6, (PerTransfer * (changes.Length - moves.Length)) + (copying * options.MinReliefPerCopy / UsualRelief));
+        var perTransfer = PerTransfer * (model.Input.BalancesLeaders ? options.MinReliefPerSteering / UsualBalancingRelief : 1);
+        return Math.Max(1e-6, (perTransfer * (changes.Length - moves.Length)) + (copying * options.MinReliefPerCopy / UsualRelief));
     }
 
     /// <summary>The cost of moves as bytes: the copies, and the co-accesses that they split less those that they join.</summary>

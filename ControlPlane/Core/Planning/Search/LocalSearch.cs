@@ -36,7 +36,7 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
 
     /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
     public bool MayMove(int segment) =>
-        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
+        options.MaxBytes > 0 && Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
 
     /// <summary>The <see cref="PlanClumps.Parts"/> of a segment's co-access group that are on its shard and may move.</summary>
     public IReadOnlyList<int[]> PartsAround(int segment) =>

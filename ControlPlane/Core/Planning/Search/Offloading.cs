@@ -37,7 +37,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
         Repeat(hot.Where(source => !source.IsNode), source => Current.IsOverloaded(source) && TryMove(source));
         if (!input.LeadersStay && input.Only is null)
         {
-            var unrelieved = UnrelievedNodes.Of(input, search.Current);
+            var unrelieved = UnrelievedNodes.Of(input);
             Repeat(hot.Where(source => source.IsNode), source => TryTransfer(source, unrelieved));
         }
 

@@ -14,6 +14,10 @@ internal static class TargetCeilings
         var (before, exposure) = (value.Placement.Baseline, value.ExposureOf(source));
         var (model, input) = (before.Model, before.Model.Input);
         var near = model.Field.StepsBefore(input.Now + Planner.Near);
+        if (input.BalancesLeaders)
+        {
+            return new Objective(model.Field.StepsBefore(input.Until), _ => 1, _ => 1);
+        }
 
         // Load that is only predicted, or assumed, must not keep a full node from room that is measured.
         if (model.NodeOf(source) is { } node && value.IsFull(model.Resources[model.IndexOf(node.Member.Id)][0], atStart: true))

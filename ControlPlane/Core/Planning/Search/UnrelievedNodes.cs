@@ -1,56 +1,34 @@
 using ShardConsole.ControlPlane.Core.Planning.Model;
-using ShardConsole.ControlPlane.Core.Planning.Steering;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>
-/// Nodes as they are while moves are under way. A plan counts those moves as done, but a transfer of leadership is made at once: it must not go to a node that only has room on paper,
-/// nor with a shard that is only light on paper.
+/// The nodes as they are while moves are under way. A plan counts those moves as done, but a leader transfer is made at once, so it needs
+/// room that is there already.
 /// </summary>
-internal sealed class UnrelievedNodes
+internal sealed class UnrelievedNodes(Evaluation placement, HashSet<int> sources)
 {
-    private readonly NodeRisks now;
-    private readonly HashSet<int> sources;
+    private Evaluation now = placement;
 
-    private UnrelievedNodes(NodeRisks now, HashSet<int> sources) => (this.now, this.sources) = (now, sources);
-
-    /// <summary>With the leaders of a placement; null where no move is still to arrive, or nothing is measured.</summary>
-    public static UnrelievedNodes? Of(PlanningInput input, Evaluation layout)
+    /// <summary>Null if no move is still to arrive.</summary>
+    public static UnrelievedNodes? Of(PlanningInput input)
     {
-        var (board, leaving) = (input.Scores, input.UnderWay.Where(m => !m.HasArrived).Select(m => m.From).ToHashSet());
-        if (leaving.Count == 0 || board.Nowcast is not { } nowcast)
+        var (arrived, pending) = (input.UnderWay.Where(move => move.HasArrived), input.UnderWay.Where(move => !move.HasArrived).ToList());
+        if (pending.Count == 0)
         {
             return null;
         }
 
-        var shards = Enumerable.Range(0, board.Map.Shards.Length);
-        var nodes = new UnrelievedNodes(new NodeRisks(nowcast, board.Map, board.Members, board.ComfortZone), [.. shards.Where(s => leaving.Contains(board.Map.Shards[s].Id))]);
-        foreach (var shard in shards.Where(s => layout.LeaderOf(s) != nodes.now.LeaderOf(s)))
-        {
-            nodes.Transfer(shard, layout.LeaderOf(shard));
-        }
-
-        return nodes;
+        var now = Evaluation.Of(input with { UnderWay = [.. arrived] });
+        return new(now, [.. pending.Select(move => now.Model.IndexOf(move.From))]);
     }
 
-    /// <summary>Lets another holder lead a shard.</summary>
-    public void Transfer(int shard, int to)
-    {
-        if (now.LeaderOf(shard) >= 0 && to >= 0)
-        {
-            now.Transfer(shard, to);
-        }
-    }
+    public void Transfer(int shard, int to) => now = With(shard, to);
 
-    /// <summary>Whether a node would be over its limit with a shard until moves under way have taken load off one of the two.</summary>
-    public bool HasNoRoomYet(int shard, int to)
-    {
-        var isConcerned = sources.Contains(shard);
-        foreach (var held in now.HeldBy(to))
-        {
-            isConcerned |= sources.Contains(held);
-        }
+    /// <summary>Whether a node would exceed its limit with a shard until the moves have taken load off one of the two.</summary>
+    public bool HasNoRoomYet(int shard, int to) => (sources.Contains(shard) || sources.Overlaps(now.Model.Hosted[to]))
+        && now.Model.Resources[to][0] is var cpu && With(shard, to).SumOf(cpu).Mean(0) > cpu.Limit;
 
-        return isConcerned && now.ExpectedWith(shard, to) > 1;
-    }
+    private Evaluation With(int shard, int to) =>
+        now.LeaderOf(shard) is >= 0 and var from && from != to ? now.With([Change.Transfer(shard, from, to)]) : now;
 }

@@ -75,8 +75,7 @@ internal sealed class ControlReplay(
         }
 
         nextSteering = moment.Now.AddSeconds(planning.LookSeconds);
-        var nowcast = new DemandEstimator(Measured(moment), scoring).NextMinutes();
-        if (!new NodeRisks(nowcast, moment.Map, moment.Members, scoring.ComfortZone).AtRisk().Any())
+        if (!SteeringPlanner.IsAnyoneAtRisk(input.Value.Scores))
         {
             return [];
         }

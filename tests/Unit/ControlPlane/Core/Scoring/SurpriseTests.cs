@@ -16,7 +16,7 @@ public sealed class SurpriseTests
         var board = Case.Board();
         var result = Worded.Run(Case.Plan(), new PlanningOptions());
 
-        Assert.Equal([new MeasuredOverload("s-01", IsUnforeseen: true)], board.MeasuredOverloads);
+        Assert.Equal(["s-01"], board.OverNow);
         Assert.Equal(120, board.Shards[0].PerStep[0], 1e-3);
         Assert.Equal(42, board.Shards[0].PerStep[12], 1e-3);
         Assert.StartsWith("s-01 is at 120 millicores (threshold 100).", result.Reason, StringComparison.Ordinal);
@@ -52,8 +52,8 @@ public sealed class SurpriseTests
     [Fact]
     public void What_the_forecast_sees_too_is_no_surprise_and_neither_is_load_inside_the_limits()
     {
-        Assert.False(Assert.Single(new ClusterCase().With(1, 60, 60).With(2, 5).Board().MeasuredOverloads).IsUnforeseen);
-        Assert.Empty(Scorer.Run(Case.Input(), new ScoringOptions { ThresholdMillicores = 130 }).MeasuredOverloads);
+        Assert.Empty(new ClusterCase().With(1, 60, 60).With(2, 5).Board().Outlook.Raised);
+        Assert.Empty(Scorer.Run(Case.Input(), new ScoringOptions { ThresholdMillicores = 130 }).OverNow);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class SurpriseTests
     {
         var board = Scorer.Run(new ClusterCase { Shape = _ => 0.35, CpuMillicores = 150 }.With(1, 60, 60).With(2, 5).Input(), new ScoringOptions { ThresholdMillicores = 1e6 });
 
-        Assert.Equal([new MeasuredOverload("n1", IsUnforeseen: true)], board.MeasuredOverloads);
+        Assert.Equal(["n1"], board.OverNow);
     }
 
     [Fact]
@@ -69,6 +69,6 @@ public sealed class SurpriseTests
     {
         var input = Case.Input();
 
-        Assert.Empty(Scorer.Run(input with { Measured = new MeasuredLoad([float.NaN, 60, 5], []) }, Limits).MeasuredOverloads);
+        Assert.Empty(Scorer.Run(input with { Measured = new MeasuredLoad([float.NaN, 60, 5], []) }, Limits).OverNow);
     }
 }

@@ -24,7 +24,7 @@ public sealed class SteeringDeskTests : IDisposable
         await SteerAsync();
         await RollOutAsync();
 
-        Assert.StartsWith("s-01 led by 12, not 11, by policy steering: n1 uses 80 %", Assert.Single(world.Fleet.Asked), StringComparison.Ordinal);
+        Assert.StartsWith("s-01 led by 12, not 11, by policy steering: 50 % of", Assert.Single(world.Fleet.Asked), StringComparison.Ordinal);
         Assert.Equal(PlanState.Proposed, (await world.FindAsync(waiting.Plan)).State);
         Assert.Null(EventFinder.Of(Assert.Single(await world.Audit.ListAsync(new AuditFilter(What: "steering-approved"), 0, 9, default))));
     }

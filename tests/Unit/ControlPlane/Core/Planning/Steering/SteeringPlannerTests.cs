@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
@@ -13,38 +14,42 @@ public sealed class SteeringPlannerTests
     private static readonly PlanningOptions Options = new();
 
     [Fact]
-    public void A_node_that_may_pass_its_limit_hands_a_shard_over_although_it_probably_will_not()
+    public void An_overload_is_answered_with_a_transfer()
     {
-        var input = Case(spread: 0.04).Loaded(560, 100, 100, 110, 0, 0).Plan();
+        var input = Case().Loaded(620, 100, 100, 150, 0, 0).Plan();
 
-        var result = SteeringPlanner.Run(input, Options)!;
+        var result = Run(input, Options)!;
 
-        Assert.Null(Worded.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
-        Assert.Matches("^n1 .*67 %.*74 %.*70 %.*1 leader transfer.*56 %", result.Reason);
-        Assert.Matches("s-04 .*110 millicores.*n2 .*21 %", result.Plan!.Transfers[0].Reason);
-        Assert.Equal(0, result.Figures.GainMinutes);
+        Assert.Equal(SteeringPlanner.Kind, result.Plan!.Kind);
+        Assert.Matches("^n1 .*77 %.*70 %.*1 leader transfer.*62 %", result.Reason);
     }
 
     [Fact]
-    public void The_same_load_is_left_alone_where_its_forecast_is_exact() => Assert.Null(SteeringPlanner.Run(Case().Loaded(560, 100, 100, 110, 0, 0).Plan(), Options));
+    public void Load_within_the_comfort_zone_is_left_alone() =>
+        Assert.Null(SteeringPlanner.Run(Case().Loaded(560, 100, 100, 110, 0, 0).Plan(), Options));
+
+    [Fact]
+    public void Not_even_an_empty_segment_moves()
+    {
+        var input = Case().Loaded(620, 690, 100, 150, 0, 0).Plan() with
+        {
+            SegmentBytes = new long[6],
+            ReplicasChanging = new HashSet<ShardId> { Shard(2) },
+        };
+
+        Assert.NotEmpty(Planner.Run(input, Options).Plan!.Moves);
+        Assert.Null(SteeringPlanner.Run(input, Options));
+    }
 
     [Theory]
-    [InlineData(139, false)]
-    [InlineData(141, true)]
-    public void Without_a_forecast_only_what_is_over_the_limit_is_answered(double fourth, bool steers)
+    [InlineData(0.008, true)]
+    [InlineData(8, false)]
+    public void The_minimum_benefit_scales_the_price_of_a_transfer(double minimum, bool steers)
     {
-        var board = Scorer.Run(Case(spread: 0.04).Loaded(560, 100, 100, fourth, 0, 0).Input() with { Cpu = null }, new ScoringOptions { ThresholdMillicores = 1000 });
+        var result = SteeringPlanner.Run(Case().Loaded(620, 100, 100, 150, 0, 0).Plan(), Options with { MinReliefPerSteering = minimum });
 
-        Assert.Equal(steers, SteeringPlanner.Run(new PlanningInput(Now, board, new long[6]), Options) is not null);
-    }
-
-    [Fact]
-    public void A_vague_forecast_still_says_who_has_to_keep_a_distance()
-    {
-        var input = Case(spread: 0.6).Loaded(540, 100, 100, 110, 0, 0).Plan();
-
-        Assert.Equal([(4, 2)], Led(SteeringPlanner.Run(input, Options)!));
+        Assert.Equal(steers, result is not null);
     }
 
     [Fact]
@@ -56,16 +61,15 @@ public sealed class SteeringPlannerTests
 
         Assert.Null(Worded.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
-        Assert.Equal(5, result.Figures.GainMinutes);
     }
 
     [Fact]
     public void A_follower_without_room_hands_one_of_its_own_on_first()
     {
-        var result = SteeringPlanner.Run(Case().Loaded(600, 450, 100, 150, 160, 0).Plan(), Options)!;
+        var result = Run(Case().Loaded(600, 450, 100, 150, 160, 0).Plan(), Options)!;
 
-        Assert.Equal([(5, 3), (4, 2)], Led(result));
-        Assert.Contains("n2 to lead s-04", result.Plan!.Transfers[0].Reason, StringComparison.Ordinal);
+        Assert.Equal([(2, 3), (4, 2)], Led(result));
+        Assert.Contains("Makes room for action 2", result.Plan!.Transfers[0].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -77,7 +81,7 @@ public sealed class SteeringPlannerTests
     {
         var result = SteeringPlanner.Run(Case().Loaded(720, 100, 100, 150, 0, 0).Plan(), Options)!;
 
-        Assert.Equal([new TransferRefusal(Shard(1), ClusterCase.Node(1), ClusterCase.Node(2), "n2 would reach 97 % (comfort zone 70 %)")], result.TransferRefusals);
+        Assert.Equal([new TransferRefusal(Shard(1), ClusterCase.Node(1), ClusterCase.Node(2), "n2 would reach 97 % of its CPU at 03:00 (comfort zone 70 %)")], result.TransferRefusals);
     }
 
     [Theory]
@@ -147,7 +151,7 @@ public sealed class SteeringPlannerTests
                 Excluded = new HashSet<NodeId> { ClusterCase.Node(random.Next(2 * nodes)) },
                 PastTransfers = [.. Enumerable.Range(0, 4).Select(_ => new PastTransfer(Shard(random.Next(1, 4 * nodes)), ClusterCase.Node(1), ClusterCase.Node(2), Now.AddMinutes(-4 * random.NextDouble())))],
             };
-            if (SteeringPlanner.Run(input, options) is not { Plan: { } plan } result)
+            if (Run(input, options) is not { Plan: { } plan } result)
             {
                 continue;
             }
@@ -160,13 +164,16 @@ public sealed class SteeringPlannerTests
             Assert.All(alive, node => Assert.True(Carried(node, true) <= Math.Max(700, Carried(node, false)) + 0.01, $"seed {seed}, node {node}"));
             Assert.True(alive.Sum(n => Math.Max(0, Carried(n, true) - 700)) < alive.Sum(n => Math.Max(0, Carried(n, false) - 700)), $"seed {seed}");
             Assert.All(result.Nodes.Where(n => alive.Contains(n.Node)), n => Assert.Equal(Carried(n.Node, true) / 1000, n.After, 1e-4));
-            Assert.Equal(plan.Hash, SteeringPlanner.Run(input, options)!.Plan!.Hash);
+            Assert.Equal(plan.Hash, Run(input, options)!.Plan!.Hash);
         }
 
         Assert.InRange(plans, 100, 300);
     }
 
-    private static ClusterCase Case(double spread = 0) => new() { Nodes = 3, Shards = 6, Replication = 2, Threshold = 1000, Spread = spread };
+    private static PlanningResult? Run(PlanningInput input, PlanningOptions options) =>
+        SteeringPlanner.Run(input, options) is { } found ? PlanText.Write(found, Now) : null;
+
+    private static ClusterCase Case() => new() { Nodes = 3, Shards = 6, Replication = 2, Threshold = 1000 };
 
     private static IEnumerable<(int Shard, int To)> Led(PlanningResult result) => result.Plan!.Transfers.Select(t => ((int)t.Shard.Value, (int)t.To.Value));
 }
