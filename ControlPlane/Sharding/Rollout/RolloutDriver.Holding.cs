@@ -12,7 +12,7 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 /// <summary>What keeps a plan, or one of its actions, from beginning: for now, or for good.</summary>
 internal sealed partial class RolloutDriver
 {
-    private static readonly TimeSpan LongestPostponement = TimeSpan.FromMinutes(5);
+    private readonly Postponements postponements = new();
 
     /// <summary>Why the cluster is not ready for a plan that the gate lets pass; null if it is.</summary>
     private PlanWait? WhyNotReady(StoredPlan plan)
@@ -130,7 +130,8 @@ internal sealed partial class RolloutDriver
             return true;
         }
 
-        if (!isDue || await check.ObjectionAsync(plan, row.Number, cancellation) is not { } objection || IsPostponed(plan, row, objection))
+        if (!isDue || await check.ObjectionAsync(plan, row.Number, cancellation) is not { } objection
+            || postponements.MayWait(new MoveId(plan.Id, row.Number), objection, clock.GetUtcNow()))
         {
             return false;
         }
@@ -138,8 +139,4 @@ internal sealed partial class RolloutDriver
         await EndAsync(plan, row, $"{(objection.Kind == ObjectionKind.Needless ? MoveOutcome.NotNeeded : MoveOutcome.Dropped)}: {objection.Reason}", cancellation);
         return true;
     }
-
-    // A plan that waited without end would keep others from relieving its source.
-    private bool IsPostponed(StoredPlan plan, PlanMoveRow row, Objection objection) => objection.Kind == ObjectionKind.TargetBusy
-        && clock.GetUtcNow() - new[] { plan.Log.Last(entry => entry.State == PlanState.Running).At, plan.OwnStartOf(row) }.Max() < LongestPostponement;
 }

@@ -393,6 +393,7 @@ internal sealed partial class RolloutDriver(
     private async Task EndAsync(StoredPlan plan, PlanMoveRow row, string outcome, CancellationToken cancellation)
     {
         retries.Forget(new MoveId(plan.Id, row.Number));
+        postponements.Forget(new MoveId(plan.Id, row.Number));
         row.Outcome = outcome;
         row.EndedAt = clock.GetUtcNow();
         started.RemoveAll(s => s.Plan == plan.Id && s.Move.Number == row.Number);

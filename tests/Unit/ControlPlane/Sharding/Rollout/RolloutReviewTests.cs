@@ -9,7 +9,7 @@ using ShardConsole.Unit.Support;
 namespace ShardConsole.Unit.ControlPlane.Sharding.Rollout;
 
 /// <summary>Load that is another one than the plan was made for when its moves are due.</summary>
-public sealed class RolloutSecondLookTests : RolloutCase
+public sealed class RolloutReviewTests : RolloutCase
 {
     [Fact]
     public async Task Moves_that_nobody_needs_any_more_are_not_begun_and_the_plan_is_done()
