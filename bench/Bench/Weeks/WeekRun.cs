@@ -40,6 +40,8 @@ internal sealed class WeekRun : IAsyncDisposable
     private readonly FakeTimeProvider time;
     private readonly DataFolder folder;
     private readonly ManualPlane plane;
+    private readonly List<(DateTimeOffset At, string Text)> harms = [];
+    private double notedHarm;
     private int rolledOut;
     private int observed;
     private int busyAt;
@@ -63,7 +65,7 @@ internal sealed class WeekRun : IAsyncDisposable
 
     public string Name => WeeksReport.KeyOf(week, way);
 
-    /// <summary>Receives a line for each change of a plan's state.</summary>
+    /// <summary>Receives a line for each change of a plan's state, and for each ten slow seconds.</summary>
     public Action<string>? Trace { get; init; }
 
     /// <summary>The run disposes them. Without them, it forecasts from the load that it has measured.</summary>
@@ -86,6 +88,7 @@ internal sealed class WeekRun : IAsyncDisposable
             if (world.IsPolled)
             {
                 meter.Poll();
+                NoteHarm();
                 await PollAsync();
             }
         }
@@ -195,12 +198,23 @@ internal sealed class WeekRun : IAsyncDisposable
         }
     }
 
+    private void NoteHarm()
+    {
+        if (Trace is not null && world.Score.Harm >= notedHarm + 10)
+        {
+            notedHarm = world.Score.Harm;
+            var loads = world.Used.Select((used, server) => $"{100 * used.All / world.Cluster.Capacities[server]:0}");
+            harms.Add((time.GetUtcNow(), $"harm {notedHarm:0} at {string.Join(' ', loads)} %"));
+        }
+    }
+
     private async Task TraceAsync()
     {
         var plans = Trace is null ? [] : await Plans.QueryAsync(all => all, default);
-        foreach (var (plan, entry) in plans.SelectMany(plan => plan.Log.Select(entry => (plan, entry))).OrderBy(line => line.entry.At))
+        var changes = plans.SelectMany(plan => plan.Log.Select(entry => (entry.At, Text: $"{plan.Id[..4]} {entry.State}: {entry.Reason}")));
+        foreach (var (at, text) in harms.Concat(changes).OrderBy(line => line.At))
         {
-            Trace!($"{entry.At - week.Origin:d\\.hh\\:mm\\:ss} {plan.Id[..4]} {entry.State}: {entry.Reason}");
+            Trace!($"{at - week.Origin:d\\.hh\\:mm\\:ss} {text}");
         }
     }
 }
