@@ -51,4 +51,11 @@ internal static class Given
         });
         return option;
     }
+
+    /// <summary>The traces of the benchmark "weeks".</summary>
+    public static Option<DirectoryInfo> Tenants() => new("--tenants")
+    {
+        Description = "The folder of the tenants' traces; they are left out if it is missing",
+        DefaultValueFactory = _ => new DirectoryInfo(Path.Combine("..", "shared", "weeks")),
+    };
 }

@@ -26,7 +26,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     ShardConsole.Bench.Scale.ControlPlaneBench.Create(),
     ShardConsole.Bench.Scale.ImportBench.Create(),
     ForecastBench.Create(),
-    AccuracyBench.Create(),
+    ShardConsole.Bench.Accuracy.AccuracyBench.Create(),
     ShardConsole.Bench.Ablation.AblationBench.Create(),
     CycleBench.Create(),
     IrregularBench.Create(),

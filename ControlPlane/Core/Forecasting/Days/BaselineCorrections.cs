@@ -51,10 +51,5 @@ internal sealed class BaselineCorrections
         {
             possible.Cover(path, ClockChange.Near(state, path.Horizon, options.Zone), returnRate);
         }
-
-        if (options.Runs(ForecastStage.GapCeiling))
-        {
-            GapCeiling.Apply(state, path);
-        }
     }
 }

@@ -17,14 +17,20 @@ internal static class Experts
     /// <summary>The series' own cycles at the level of the last period.</summary>
     public const int Cycle = 16;
 
-    private const int LogRegression = 0, Regression = 1, LastWeek = 3, Smoothing = 9, Harmonic = 11, Autoregression = 13;
+    private const int LogRegression = 0, Regression = 1, LastWeek = 3, Median = 8, Smoothing = 9, Harmonic = 11, Autoregression = 13;
 
     /// <summary>The models that are combined by default. The others run only when they are forced.</summary>
     public static readonly int[] Ensemble =
-        [LogRegression, Regression, Yesterday, LastWeek, Last, Profile, Smoothing, Harmonic, Autoregression, Cycle];
+        [LogRegression, Regression, Yesterday, LastWeek, Last, Profile, Median, Smoothing, Harmonic, Autoregression, Cycle];
 
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());
+
+    /// <summary>Released switches without a model of their own, and the nearest one that there is.</summary>
+    public static IReadOnlyDictionary<string, string> Aliases { get; } = new Dictionary<string, string>
+    {
+        ["smoothing-0.05"] = "smoothing-0.2",
+    };
 
     /// <summary>Number of experts.</summary>
     public static int Count => Patterns.Length;
@@ -51,7 +57,8 @@ internal static class Experts
     public static string[] Switches { get; } = [.. Patterns.Select(e => e.Switch)];
 
     /// <summary>The number of a switch; null for <see cref="Auto"/> and for what is no switch.</summary>
-    public static int? NumberOf(string word) => Array.IndexOf(Switches, word) is >= 0 and var number ? number : null;
+    public static int? NumberOf(string word) =>
+        Array.IndexOf(Switches, Aliases.GetValueOrDefault(word, word)) is >= 0 and var number ? number : null;
 
     /// <summary>The models that are trained and scored. Skill needs the previous day, and the last value is the fallback.</summary>
     public static int[] Running(StreamOptions options) => [.. options.Ensemble.Union([Yesterday, Last, options.Forced ?? Last]).Order()];
@@ -63,7 +70,7 @@ internal static class Experts
         return
         [
             new ProfileRegression(0, options), new ProfileRegression(1, options), new Repetition(1, "seasonal naive (day)", "snaive-day"), new Repetition(7, "seasonal naive (week)", "snaive-week"),
-            new LastValue(), new ProfileLevel(), new FlatSmoothing(0), new FlatSmoothing(1), new FlatSmoothing(2),
+            new LastValue(), new ProfileLevel(), new FlatSmoothing(0.5), new FlatSmoothing(0.2), new DayMedian(),
             new HoltWinters(), new Theta(), new HarmonicRegression(0, waves), new HarmonicRegression(1, waves), new Arima(0), new PiecewiseTrend(), new Arima(1),
             new CycleLevel(),
         ];

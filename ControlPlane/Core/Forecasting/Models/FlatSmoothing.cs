@@ -4,14 +4,13 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 
 /// <summary>The exponential mean of the values, without season or trend.</summary>
-/// <param name="level">Which of <see cref="Workspace.Alphas"/>.</param>
-internal sealed class FlatSmoothing(int level) : IExpert
+internal sealed class FlatSmoothing(double alpha) : IExpert
 {
     /// <inheritdoc/>
-    public string Name => $"smoothing {Workspace.Alphas[level].ToString(CultureInfo.InvariantCulture)}";
+    public string Name => $"smoothing {alpha.ToString(CultureInfo.InvariantCulture)}";
 
     /// <inheritdoc/>
-    public string Switch => $"smoothing-{Workspace.Alphas[level].ToString(CultureInfo.InvariantCulture)}";
+    public string Switch => $"smoothing-{alpha.ToString(CultureInfo.InvariantCulture)}";
 
     /// <inheritdoc/>
     public bool Recallable => true;
@@ -25,6 +24,16 @@ internal sealed class FlatSmoothing(int level) : IExpert
     }
 
     /// <inheritdoc/>
-    public void Project(Workspace work, SeriesState series, ReadOnlySpan<float> memory, int t, ReadOnlySpan<int> horizons, Span<double> into) =>
-        into[..horizons.Length].Fill(work.Levels[level][t]);
+    public void Project(Workspace work, SeriesState series, ReadOnlySpan<float> memory, int t, ReadOnlySpan<int> horizons, Span<double> into)
+    {
+        // Older values weigh less than a millionth.
+        var from = Math.Max(0, t - (int)(14 / alpha));
+        double mean = work.Usual[from];
+        for (var i = from; i <= t; i++)
+        {
+            mean += alpha * (work.Usual[i] - mean);
+        }
+
+        into[..horizons.Length].Fill(mean);
+    }
 }

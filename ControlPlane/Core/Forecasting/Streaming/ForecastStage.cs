@@ -13,6 +13,6 @@ internal enum ForecastStage
     PassingPeaks = 1 << 5,
     UsualShape = 1 << 6,
     PossiblePeaks = 1 << 7,
-    GapCeiling = 1 << 8,
+    RecordCeiling = 1 << 8,
     FirstDay = 1 << 9,
 }

@@ -194,6 +194,11 @@ internal sealed class StreamCore
 
         corrections.Apply(state, path, returnRate);
         work.Cycles.Restore(state, path);
+        if (options.Runs(ForecastStage.RecordCeiling))
+        {
+            RecordCeiling.Apply(state, path);
+        }
+
         path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of(state.Cycles, cadence) : [];
     }
 

@@ -14,14 +14,11 @@ internal sealed class Workspace
     /// <summary>Values from which on that is asked.</summary>
     private const int FewValues = 12;
 
-    /// <summary>Steps after which the slowest flat mean has forgotten its start.</summary>
+    /// <summary>Steps after which a running mean has forgotten its start.</summary>
     private const int SettlingSteps = 300;
 
     /// <summary>Unusual values that are standardized at once.</summary>
     private const int Run = 8;
-
-    /// <summary>Constants of the flat exponential means.</summary>
-    public static readonly double[] Alphas = [0.5, 0.2, 0.05];
 
     public Workspace()
     {
@@ -49,9 +46,6 @@ internal sealed class Workspace
     /// <summary>Which of them were measured.</summary>
     public bool[] Known { get; private set; } = [];
 
-    /// <summary>Flat exponential means of <see cref="Usual"/>, α 0.5, 0.2 and 0.05.</summary>
-    public float[][] Levels { get; private set; } = [[], [], []];
-
     /// <summary>The series' own cycles, which were removed from <see cref="Values"/>.</summary>
     public CycleAdjustment Cycles { get; } = new();
 
@@ -69,13 +63,12 @@ internal sealed class Workspace
         // Running means are read up to a horizon and a day back, and have to have settled by then.
         var (day, horizon) = (state.Cadence.Day, state.Cadence.Horizon);
         var from = Math.Max(0, state.Length - horizon - day - Cadence.Batch - Math.Max(2 * day, SettlingSteps));
-        Unpack(state, ahead, from);
+        Unpack(state, ahead);
         Transform(state, from);
     }
 
-    /// <summary>Values and the flat means, which need no scale.</summary>
-    /// <param name="from">The index at which the means start.</param>
-    public void Unpack(SeriesState state, int ahead = 0, int from = 0)
+    /// <summary>The values, which need no scale.</summary>
+    public void Unpack(SeriesState state, int ahead = 0)
     {
         var n = state.Length;
         if (Values.Length < n)
@@ -84,7 +77,6 @@ internal sealed class Workspace
             Values = new float[size];
             Usual = new float[size];
             Known = new bool[size];
-            Levels = [new float[size], new float[size], new float[size]];
         }
 
         VectorOps.SplitSigns(state.Values.AsSpan(0, n), Values, Known);
@@ -100,18 +92,6 @@ internal sealed class Workspace
         if (!Skipped.HasFlag(ForecastStage.UnusualStretches))
         {
             Unusual.Replace(Usual);
-        }
-
-        // One loop for the three means, so that their chains of dependent additions overlap.
-        var (usual, fast, medium, slow) = (Usual, Levels[0], Levels[1], Levels[2]);
-        double first = usual[from], second = first, third = first;
-        var (a, b, c) = (Alphas[0], Alphas[1], Alphas[2]);
-        for (var i = from; i < n; i++)
-        {
-            double value = usual[i];
-            fast[i] = (float)(first += a * (value - first));
-            medium[i] = (float)(second += b * (value - second));
-            slow[i] = (float)(third += c * (value - third));
         }
     }
 

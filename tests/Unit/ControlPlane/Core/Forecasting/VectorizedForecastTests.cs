@@ -106,7 +106,7 @@ public sealed class VectorizedForecastTests
 
         late.Load(state);
 
-        foreach (var means in new Func<Workspace, float[]>[] { w => w.Scales[0].DayMean, w => w.Scales[0].Slow, w => w.Levels[2] })
+        foreach (var means in new Func<Workspace, float[]>[] { w => w.Scales[0].DayMean, w => w.Scales[0].Slow })
         {
             Assert.All(Enumerable.Range(state.Length - (2 * Day), 2 * Day), i => Assert.Equal(means(whole)[i], means(late)[i], 1e-3f));
         }

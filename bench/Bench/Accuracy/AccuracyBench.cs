@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.IO.Compression;
+using ShardConsole.ControlPlane.Core.Forecasting.Models;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
-namespace ShardConsole.Bench;
+namespace ShardConsole.Bench.Accuracy;
 
 /// <summary>Runs "shardconsole forecast" from rolling origins of public series, and compares its errors with other methods'.</summary>
 internal static class AccuracyBench
@@ -19,8 +21,22 @@ internal static class AccuracyBench
         var data = Given.Data("Folder with the series and origins.csv");
         var model = Given.Text("--model", "auto", "The model of \"shardconsole forecast\"");
         var skip = Given.Text("--skip", "m4hourly,coldstart5m", "Sets to leave out");
-        var command = new Command("accuracy", "Forecast error on public series, relative to other methods.") { data, model, skip };
-        command.SetAction(given => Run(given.GetValue(data)!.FullName, given.GetValue(model)!, given.GetValue(skip)!.Split(',')));
+        var (tenants, only) = (Given.Tenants(), Given.Only("public or tenants: only those series", "public", "tenants"));
+        var command = new Command("accuracy", "Forecast error on public series and on real tenants, relative to other methods.")
+        {
+            data, model, skip, tenants, only,
+        };
+        command.SetAction(given =>
+        {
+            var (part, forced) = (given.GetValue(only), given.GetValue(model)!);
+            var code = part == "tenants" ? 0 : Run(given.GetValue(data)!.FullName, forced, given.GetValue(skip)!.Split(','));
+            if (part != "public" && TenantSeries.Read(given.GetValue(tenants)!) is { Count: > 0 } series)
+            {
+                TenantAccuracy.Print(series, new StreamOptions { Forced = Experts.NumberOf(forced) });
+            }
+
+            return code;
+        });
         return command;
     }
 
