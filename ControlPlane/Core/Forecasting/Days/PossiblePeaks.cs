@@ -193,7 +193,7 @@ internal sealed class PossiblePeaks(SeasonalBaseline days, UnusualStretches unus
 
         // Among passing peaks, small bursts are everywhere. Only the height that all days reached counts, by its own frequency.
         var height = Math.Min(highest, Ranks.Select(heights.AsSpan(0, seen), HasPassingPeaks ? 0 : (seen - 1) / 2));
-        var rate = HasPassingPeaks ? ShareOfHoursAbove(height / 2) : unusual.BurstRate;
+        var rate = HasPassingPeaks ? ShareOfHoursAbove(height / 2) : Math.Min(unusual.BurstRate, ShareOfHoursAbove(height / 2));
         if (ByChance(rate, seen, witnesses) >= Chance)
         {
             return default;

@@ -155,7 +155,7 @@ internal sealed class SeasonalBaseline
             starts += values[i - 1] == 0 && values[i] > 0 ? 1 : 0;
         }
 
-        return starts > 24;
+        return starts > 4;
     }
 
     private float Highest(ReadOnlySpan<float> values, int i)
