@@ -241,19 +241,20 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         await db.Events.Where(e => e.Id == id && e.Since == null).ExecuteUpdateAsync(e => e.SetProperty(r => r.Since, since ?? AllOfHistory), cancellation);
     }
 
-    /// <summary>Adds what was found; a rule that was proposed for the same scope and zone before, whatever became of it, is not proposed again.</summary>
+    /// <summary>Adds what was found; a rule that was proposed for some of the same segments and the same zone before, whatever became of it, is not proposed again.</summary>
     /// <param name="zone">The zone that the rules' times are meant in.</param>
-    public async Task ProposeAsync(string scope, string zone, IReadOnlyList<EventProposal> found, DateTimeOffset now, CancellationToken cancellation)
+    public async Task ProposeAsync(EventScope scope, string zone, IReadOnlyList<EventProposal> found, DateTimeOffset now, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         foreach (var proposal in found)
         {
             var rule = proposal.Rule.ToString();
-            if (!await db.EventProposals.AnyAsync(p => p.Rule == rule && p.Scope == scope && p.Zone == zone, cancellation))
+            var earlier = await db.EventProposals.Where(p => p.Rule == rule && p.Zone == zone).Select(p => p.Scope).ToListAsync(cancellation);
+            if (!earlier.Exists(text => EventScope.Parse(text, Slot.Count).Scope?.Overlaps(scope) == true))
             {
                 db.EventProposals.Add(new EventProposalRow
                 {
-                    Rule = rule, Zone = zone, LengthSeconds = (long)proposal.Length.TotalSeconds, Scope = scope, Factor = proposal.Factor, Seen = proposal.Seen, Due = proposal.Due, State = Open, FoundAt = now,
+                    Rule = rule, Zone = zone, LengthSeconds = (long)proposal.Length.TotalSeconds, Scope = scope.Text, Factor = proposal.Factor, Seen = proposal.Seen, Due = proposal.Due, State = Open, FoundAt = now,
                 });
             }
         }

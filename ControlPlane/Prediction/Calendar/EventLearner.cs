@@ -138,12 +138,38 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
     private async Task ProposeAsync(IReadOnlyList<SegmentId> single, Func<IReadOnlyList<SegmentId>?, List<EventProposal>> find, DateTimeOffset now, CancellationToken cancellation)
     {
         var whole = find(null);
-        await desk.ProposeAsync("all", options.TimeZone, whole, now, cancellation);
+        foreach (var proposal in whole)
+        {
+            var risen = RisenSegments.Of(await SampleAsync(proposal, now, cancellation), proposal.Factor);
+            var scope = risen is null ? EventScope.All : EventScope.Of(risen.Segments);
+            await desk.ProposeAsync(scope, options.TimeZone, [proposal with { Factor = risen?.Factor ?? proposal.Factor }], now, cancellation);
+        }
+
         var rules = whole.Select(p => p.Rule).ToHashSet();
         foreach (var segment in single)
         {
-            await desk.ProposeAsync($"segments {segment.Value}", options.TimeZone, [.. find([segment]).Where(p => !rules.Contains(p.Rule))], now, cancellation);
+            await desk.ProposeAsync(EventScope.Of([segment]), options.TimeZone, [.. find([segment]).Where(p => !rules.Contains(p.Rule))], now, cancellation);
         }
+    }
+
+    private async Task<List<RiseSample>> SampleAsync(EventProposal proposal, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var (length, samples) = (proposal.Length, new List<RiseSample>());
+        var events = await EventsAsync(cancellation);
+        var from = new[] { now - Measured, history.Oldest ?? now }.Max();
+        foreach (var start in proposal.Rule.Beginnings(from, now - length, options.Zone).TakeLast(RecurrenceFinder.LeastSeen))
+        {
+            var (begin, end) = (ForecastInput.Floor(start), ForecastInput.Floor(start + length));
+            var around = await new LoadScan(history, begin - Hour, begin, events).MeansAsync(cancellation);
+            var after = await new LoadScan(history, end, new[] { end + Hour, now }.Min(), events).MeansAsync(cancellation);
+            var during = await new LoadScan(history, begin, end, events).MeansAsync(cancellation);
+            if (during is not null && (around ?? after) is { } before)
+            {
+                samples.Add(new RiseSample(during, [.. before.Zip(after ?? before, (one, other) => (one + other) / 2)]));
+            }
+        }
+
+        return samples;
     }
 
     private float[] Lay(float[] total, DateTimeOffset begin) =>

@@ -28,17 +28,25 @@ internal sealed class LoadScan(HistoryStore history, DateTimeOffset begin, DateT
     /// <summary>The segments with the most load, the busiest first.</summary>
     public async Task<IReadOnlyList<SegmentId>> BusiestAsync(int count, CancellationToken cancellation)
     {
-        var loads = new double[history.SegmentCount];
+        var loads = await MeansAsync(cancellation) ?? [];
+        var loaded = Enumerable.Range(0, loads.Length).Where(s => loads[s] > 0);
+        return [.. loaded.OrderByDescending(s => loads[s]).Take(count).Select(s => new SegmentId((ushort)s))];
+    }
+
+    /// <summary>The mean load of each segment; null if nothing was measured.</summary>
+    public async Task<double[]?> MeansAsync(CancellationToken cancellation)
+    {
+        var (loads, measured) = (new double[history.SegmentCount], 0);
         for (var at = begin; at < end; at = Next(at))
         {
-            foreach (var column in await ReadAsync(at, cancellation))
+            foreach (var column in (await ReadAsync(at, cancellation)).Where(column => Array.Exists(column, float.IsFinite)))
             {
                 Add(column, loads);
+                measured++;
             }
         }
 
-        var loaded = Enumerable.Range(0, loads.Length).Where(s => loads[s] > 0);
-        return [.. loaded.OrderByDescending(s => loads[s]).Take(count).Select(s => new SegmentId((ushort)s))];
+        return measured == 0 ? null : Array.ConvertAll(loads, load => load / measured);
     }
 
     private static void Add(float[] column, double[] loads)

@@ -14,6 +14,16 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
     /// <summary>The slot, if the scope is a hash tag or a key.</summary>
     public int? TaggedSlot { get; init; }
 
+    /// <summary>The scope of some segments, in which neighbours are written as a range.</summary>
+    /// <param name="segments">Ascending.</param>
+    public static EventScope Of(IReadOnlyList<SegmentId> segments)
+    {
+        var runs = segments.Select((segment, i) => (segment.Value, Run: segment.Value - i)).GroupBy(one => one.Run, one => one.Value);
+        return new($"segments {string.Join(',', runs.Select(run => run.Count() == 1 ? $"{run.First()}" : $"{run.First()}-{run.Last()}"))}", segments);
+    }
+
+    public bool Overlaps(EventScope other) => Segments is null || other.Segments is null || Segments.Intersect(other.Segments).Any();
+
     /// <summary>Reads a scope; what is wrong with it otherwise.</summary>
     /// <param name="segmentCount">Segments of the cluster.</param>
     /// <param name="layout">The segment of each slot; null where segments are equal runs of slots.</param>

@@ -66,8 +66,8 @@ public sealed class EventEndpointTests : IAsyncLifetime
         Assert.True(EventRule.TryParse("weekly monday 12:00", out var noon));
         EventProposal[] found = [new(nine, TimeSpan.FromHours(1), 4, 3, 3), new(noon, TimeSpan.FromHours(2), 2, 3, 3)];
         var desk = new EventDesk(server.World.Database, server.World.Audit, server.World.Database.Folder, TimeProvider.System);
-        await desk.ProposeAsync("all", "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
-        await desk.ProposeAsync("all", "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
+        await desk.ProposeAsync(EventScope.All, "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
+        await desk.ProposeAsync(EventScope.All, "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
 
         Assert.Equal(2, (await server.SendAsync("GET", "/api/v1/events/proposals", Roles.Viewer)).Body.GetArrayLength());
         Assert.Equal(200, (await server.SendAsync("POST", "/api/v1/events/proposals/1/accept", json: "{}")).Status);
@@ -77,7 +77,7 @@ public sealed class EventEndpointTests : IAsyncLifetime
 
         var only = Assert.Single((await server.SendAsync("GET", "/api/v1/events", Roles.Viewer)).Body.EnumerateArray());
         Assert.Equal(("daily 09:00", "Europe/Berlin", 4.0), (only.GetProperty("rule").GetString(), only.GetProperty("zone").GetString(), only.GetProperty("factorInForce").GetDouble()));
-        await desk.ProposeAsync("all", "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
+        await desk.ProposeAsync(EventScope.All, "Europe/Berlin", found, DateTimeOffset.UnixEpoch, TestContext.Current.CancellationToken);
         Assert.Equal(["accepted", "dismissed"], (await desk.ProposalsAsync(TestContext.Current.CancellationToken)).Select(p => p.State).Order());
     }
 

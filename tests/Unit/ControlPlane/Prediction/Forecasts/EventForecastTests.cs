@@ -57,7 +57,7 @@ public sealed class EventForecastTests : IDisposable
         await BeginAsync();
         Assert.InRange(await AtAsync(10), 350, 450);
         Assert.True(EventRule.TryParse("daily 10:00", out var ten));
-        await desk.ProposeAsync("all", "UTC", [new EventProposal(ten, TimeSpan.FromHours(1), 4, 14, 14)], TestClock.Start, Stop);
+        await desk.ProposeAsync(EventScope.All, "UTC", [new EventProposal(ten, TimeSpan.FromHours(1), 4, 14, 14)], TestClock.Start, Stop);
         var proposal = (await desk.ProposalsAsync(Stop)).First(p => p is { Rule: "daily 10:00", Scope: "all", State: EventDesk.Open });
 
         Assert.Null((await desk.AcceptAsync(proposal.Id, "ann", Stop)).Code);
@@ -69,6 +69,23 @@ public sealed class EventForecastTests : IDisposable
 
         Assert.Null((await desk.RemoveAsync((await desk.ListAsync(TestClock.Start, Stop))[0].Id, "ann", Stop)).Code);
         Assert.InRange(await AtAsync(10), 350, 450);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_learned_event_covers_the_segments_that_rose_and_changes_no_other_forecast()
+    {
+        await BeginAsync(steadySegments: 4, daysWithRise: 3);
+        Assert.True(await job.RunNowAsync(Stop));
+        var before = forecasts.Latest(LoadMetric.Cpu)!.Mean;
+
+        var proposal = Assert.Single(await desk.ProposalsAsync(Stop));
+        Assert.Equal("segments 0-1", proposal.Scope);
+        Assert.InRange(proposal.Factor, 3.8, 4.2);
+
+        Assert.Null((await desk.AcceptAsync(proposal.Id, "ann", Stop)).Code);
+        Assert.InRange(await AtAsync(10), 350, 450);
+        Assert.Equal(before.Select(step => step[2..]), forecasts.Latest(LoadMetric.Cpu)!.Mean.Select(step => step[2..]));
     }
 
     [Fact]
@@ -153,7 +170,7 @@ public sealed class EventForecastTests : IDisposable
         return frame.Mean[step][0];
     }
 
-    private async Task BeginAsync()
+    private async Task BeginAsync(int steadySegments = 0, int daysWithRise = 14)
     {
         // Past the whole hour by what the last reports may take to arrive.
         real.Advance(TimeSpan.FromSeconds(5));
@@ -163,9 +180,9 @@ public sealed class EventForecastTests : IDisposable
         for (var at = TestClock.Start.AddDays(-14); at < TestClock.Start.AddDays(2); at = at.AddMinutes(5))
         {
             var frame = new MetricFrame(Segments);
-            for (var s = 0; s < 2; s++)
+            for (var s = 0; s < 2 + steadySegments; s++)
             {
-                frame.Add(s, (at.Hour == 10 ? 400 : 100) * (0.975 + (0.05 * random.NextDouble())), 300, covers: true);
+                frame.Add(s, (s < 2 && at.Hour == 10 && at >= TestClock.Start.AddDays(-daysWithRise) ? 400 : 100) * (0.975 + (0.05 * random.NextDouble())), 300, covers: true);
             }
 
             rows.Add(new FrameRow { Tier = (byte)HistoryTier.FiveMinutes, Metric = (byte)LoadMetric.Cpu, Start = at.ToUnixTimeSeconds(), Source = 1, Data = frame.Encode() });
