@@ -24,7 +24,11 @@ internal sealed record ClumpView(IReadOnlyList<SegmentId> Segments, double PerSe
 /// <param name="Count">Lower bound of the decayed count.</param>
 /// <param name="Confidence">Completion rate: the share of started sequences that reach the last segment.</param>
 /// <param name="Lift">Frequency relative to chance; NaN if the expected frequency is zero.</param>
-internal sealed record ChainView(IReadOnlyList<SegmentId> Segments, double Count, double PerSecond, double Confidence, double Lift);
+internal sealed record ChainView(IReadOnlyList<SegmentId> Segments, double Count, double PerSecond, double Confidence, double Lift)
+{
+    /// <summary>It was seen only in the samples of one node, so steps on other nodes may be missing.</summary>
+    public bool MayBeIncomplete { get; init; }
+}
 
 /// <summary>Two segments that are accessed together.</summary>
 internal sealed record LinkView(SegmentId One, SegmentId Other, double Count, double PerSecond, double Lift);

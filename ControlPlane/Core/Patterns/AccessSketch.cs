@@ -9,7 +9,10 @@ namespace ShardConsole.ControlPlane.Core.Patterns;
 internal sealed class AccessSketch
 {
     /// <summary>Persisted; "SCAP" and a format version.</summary>
-    private const long Magic = 0x0001_5041_4353;
+    private const long Magic = 0x0002_5041_4353;
+
+    /// <summary>Persisted; the format without the shares of the samples, which is still read.</summary>
+    private const long MagicWithoutShares = 0x0001_5041_4353;
 
     private const int Ways = 8;
 
@@ -18,6 +21,7 @@ internal sealed class AccessSketch
     private readonly HeavyTable pairs;
     private readonly HeavyTable chains;
     private readonly int shift;
+    private readonly double[] sampled, shareSums;
 
     /// <param name="segments">Number of segments, 1..16384.</param>
     public AccessSketch(int segments, PatternOptions options)
@@ -31,6 +35,7 @@ internal sealed class AccessSketch
         chains = new HeavyTable(buckets, Ways);
         HotKeys = new HotKeyTable(segments, options.HotKeysPerSegment, options.KeyCharacters);
         (Uses, Links, Out, In) = (new double[segments], new double[segments], new double[segments], new double[segments]);
+        (sampled, shareSums) = (new double[segments], new double[segments]);
     }
 
     /// <summary>Number of segments.</summary>
@@ -55,7 +60,7 @@ internal sealed class AccessSketch
     public double[] In { get; }
 
     /// <summary>Bytes that the sketch takes at most.</summary>
-    public long SizeBytes => streams.SizeBytes + pairs.SizeBytes + chains.SizeBytes + HotKeys.SizeBytes + (32L * Segments);
+    public long SizeBytes => streams.SizeBytes + pairs.SizeBytes + chains.SizeBytes + HotKeys.SizeBytes + (48L * Segments);
 
     /// <summary>Pairs that were counted, decayed.</summary>
     public double PairTotal => pairs.Total;
@@ -98,6 +103,24 @@ internal sealed class AccessSketch
 
     /// <summary>What comes next does not follow on what came before: accesses in between were not seen.</summary>
     public void Break() => streams.Break();
+
+    /// <summary>Begins the samples of one node's report, which follow on nothing that came before.</summary>
+    /// <param name="segments">The segment of each sample.</param>
+    public void BeginReport(IReadOnlyCollection<int> segments)
+    {
+        Break();
+        foreach (var (segment, count) in segments.Count > 1 ? segments.CountBy(segment => segment) : [])
+        {
+            sampled[segment] += count;
+            shareSums[segment] += count * (count - 1.0) / (segments.Count - 1);
+        }
+    }
+
+    /// <summary>The share of its node's samples that a segment had when it was sampled; NaN if it never was.</summary>
+    public double SampledShare(int segment) => shareSums[segment] / sampled[segment];
+
+    /// <summary>One pair, the lower segment first; see <see cref="HeavyTable.Find"/>.</summary>
+    public HeavyEntry Pair(int one, int other) => pairs.Find(BucketOf(ChainCode.Of(one, other)), ChainCode.Of(one, other));
 
     /// <summary>All pairs that are held, lower segment first.</summary>
     public IEnumerable<(int One, int Other, HeavyEntry Entry)> Pairs() => pairs.Entries().Select(e =>
@@ -167,13 +190,14 @@ internal sealed class AccessSketch
     /// <summary>Reads what <see cref="Write"/> wrote. Throws <see cref="InvalidDataException"/> or <see cref="EndOfStreamException"/> where it is of another form or shape.</summary>
     public static AccessSketch Read(BinaryReader reader, int segments, PatternOptions options)
     {
-        if (reader.ReadInt64() != Magic || reader.ReadInt32() != segments)
+        var magic = reader.ReadInt64();
+        if (magic is not (Magic or MagicWithoutShares) || reader.ReadInt32() != segments)
         {
             throw new InvalidDataException("The saved patterns have a different format or segment count.");
         }
 
         var sketch = new AccessSketch(segments, options) { Total = reader.ReadDouble() };
-        foreach (var counts in sketch.Counts())
+        foreach (var counts in magic == Magic ? sketch.Counts() : sketch.Counts()[..^2])
         {
             for (var s = 0; s < segments; s++)
             {
@@ -187,7 +211,7 @@ internal sealed class AccessSketch
         return sketch;
     }
 
-    private double[][] Counts() => [Uses, Links, Out, In];
+    private double[][] Counts() => [Uses, Links, Out, In, sampled, shareSums];
 
     // Another segment after up to four recent ones: the codes of a pair with each of them, then those of the chains that end here; how many of either.
     private (int Pairs, int Chains) Follow(ulong recent, int length, int segment, Span<ulong> codes)

@@ -5,7 +5,11 @@ namespace ShardConsole.ControlPlane.Core.Patterns;
 /// <param name="Count">How often, surely, decayed.</param>
 /// <param name="Confidence">Share of the beginnings (all but the last segment) that go on to the last one, 0..1.</param>
 /// <param name="Lift">How many times as often as chance.</param>
-internal sealed record AccessChain(IReadOnlyList<int> Segments, double Count, double Confidence, double Lift);
+internal sealed record AccessChain(IReadOnlyList<int> Segments, double Count, double Confidence, double Lift)
+{
+    /// <summary>It was seen only in the samples of one node, which show no step on another.</summary>
+    public bool MayBeIncomplete { get; init; }
+}
 
 /// <summary>Finds the chains of a sketch that have a direction and are no chance.</summary>
 internal static class ChainFinder
@@ -21,27 +25,32 @@ internal static class ChainFinder
     public static IReadOnlyList<AccessChain> Find(AccessSketch sketch, PatternOptions options, IReadOnlyList<int>? hosts = null)
     {
         var model = new ChanceModel(sketch, hosts);
+        bool Stands(int[] segments) => model.Chain(segments).TrueForAll(chance => chance.IsExceededBy(sketch.Chain(segments).Sure, options));
+
+        // Samples often end within the longest chains, so those are judged by their parts.
+        bool Joins(int[] head, int[] tail, double count) =>
+            Stands(head) && Stands(tail) && count >= Math.Min(sketch.Chain(head).Sure, sketch.Chain(tail).Sure) / 4;
+
         var found = new Dictionary<ulong, AccessChain>();
         foreach (var (segments, entry) in sketch.Chains())
         {
-            if (segments.Distinct().Count() < segments.Length || !Directed(sketch, segments))
+            if (entry.Sure < options.LeastCount || segments.Distinct().Count() < segments.Length || !Directed(sketch, segments))
             {
                 continue;
             }
 
-            var chance = model.Chain(segments);
-            if (Clumps.Stands(entry.Sure, chance, options))
+            if (segments.Length < ChainCode.Longest ? Stands(segments) : Joins(segments[..^1], segments[1..], entry.Sure))
             {
-                found[ChainCode.Of(segments)] = new AccessChain(segments, entry.Sure, Confidence(sketch, segments, entry.Sure), chance > 0 ? entry.Sure / chance : double.PositiveInfinity);
+                found[ChainCode.Of(segments)] = new AccessChain(segments, entry.Sure, Confidence(sketch, segments, entry.Sure), entry.Sure / model.Chain(segments).Max(chance => chance.Expected));
             }
         }
 
         var covered = Covered(sketch, found);
-        return
-        [
-            .. found.Where(f => !covered.Contains(f.Key)).Select(f => f.Value)
-                .OrderByDescending(c => c.Count).ThenByDescending(c => c.Segments.Count).ThenBy(c => ChainCode.Of([.. c.Segments])).Take(options.MaxFound),
-        ];
+        var ranked = found.Where(f => !covered.Contains(f.Key)).Select(f => f.Value)
+            .OrderByDescending(c => c.Count).ThenByDescending(c => c.Segments.Count).ThenBy(c => ChainCode.Of([.. c.Segments])).Take(options.MaxFound).ToList();
+
+        // A client that repeats a chain also shows its rotations.
+        return [.. ranked.Where((chain, rank) => !ranked.Take(rank).Any(higher => chain.Segments.All(higher.Segments.Contains)))];
     }
 
     private static bool Directed(AccessSketch sketch, int[] segments)

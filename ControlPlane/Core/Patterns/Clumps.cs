@@ -14,6 +14,9 @@ internal sealed record Clump(IReadOnlyList<int> Segments, double Weight, double 
 /// <summary>Finds links and clumps in a sketch.</summary>
 internal static class Clumps
 {
+    /// <summary>A segment with more than fifty equal partners has a busy client, and no group.</summary>
+    private const double LeastShare = 0.02;
+
     /// <summary>The links that are no chance, heaviest first, <see cref="PatternOptions.MaxLinks"/> at most.</summary>
     /// <param name="hosts">See <see cref="ChanceModel"/>.</param>
     public static IReadOnlyList<AccessLink> Links(AccessSketch sketch, PatternOptions options, IReadOnlyList<int>? hosts = null)
@@ -23,9 +26,9 @@ internal static class Clumps
         foreach (var (one, other, entry) in sketch.Pairs())
         {
             var chance = model.Pair(one, other);
-            if (Stands(entry.Sure, chance, options))
+            if (entry.Sure >= LeastShare * chance.Trials && chance.IsExceededBy(entry.Sure, options))
             {
-                links.Add(new AccessLink(one, other, entry.Sure, chance > 0 ? entry.Sure / chance : double.PositiveInfinity));
+                links.Add(new AccessLink(one, other, entry.Sure, entry.Sure / chance.Expected));
             }
         }
 
@@ -46,21 +49,17 @@ internal static class Clumps
 
         // Who has hardly anything in common with the others of its community is no member.
         var members = Enumerable.Range(0, sketch.Segments).Where(s => within[s] > options.LeastShare * sketch.Links[s]).ToHashSet();
-        var weights = new Dictionary<int, double>();
-        foreach (var link in links.Where(l => community[l.One] == community[l.Other] && members.Contains(l.One) && members.Contains(l.Other)))
-        {
-            weights[community[link.One]] = weights.GetValueOrDefault(community[link.One]) + link.Weight;
-        }
+        var linked = links.Where(l => community[l.One] == community[l.Other] && members.Contains(l.One) && members.Contains(l.Other))
+            .Select(l => community[l.One]).ToHashSet();
 
+        // A pair of members counts even if it is no link by itself.
+        var weights = sketch.Pairs().Where(p => community[p.One] == community[p.Other] && members.Contains(p.One) && members.Contains(p.Other))
+            .AggregateBy(p => community[p.One], 0.0, (sum, p) => sum + p.Entry.Sure).ToDictionary();
         return
         [
-            .. members.Where(s => weights.ContainsKey(community[s])).GroupBy(s => community[s]).Where(g => g.Count() > 1)
+            .. members.Where(s => linked.Contains(community[s]) && weights.ContainsKey(community[s])).GroupBy(s => community[s]).Where(g => g.Count() > 1)
                 .Select(g => new Clump([.. g.Order()], weights[g.Key], Math.Min(1, 2 * weights[g.Key] / g.Sum(s => sketch.Links[s]))))
                 .OrderByDescending(c => c.Weight).ThenBy(c => c.Segments[0]).Take(options.MaxFound),
         ];
     }
-
-    /// <summary>Whether a count is no chance.</summary>
-    public static bool Stands(double count, double chance, PatternOptions options) =>
-        count >= options.LeastCount && count >= options.LeastLift * chance && count - chance >= options.LeastDeviations * Math.Sqrt(chance);
 }

@@ -27,7 +27,7 @@ internal sealed class PatternOptions
     /// <summary>Minimum count of a reported key, pair or sequence, 2..1000000.</summary>
     public double LeastCount { get; set; } = 8;
 
-    /// <summary>Minimum ratio of a pattern's count to chance, 1..1000.</summary>
+    /// <summary>Minimum ratio of a pattern's odds to those of chance, 1..1000.</summary>
     public double LeastLift { get; set; } = 3;
 
     /// <summary>Minimum standard deviations above chance, 0..100.</summary>

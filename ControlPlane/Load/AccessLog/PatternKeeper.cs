@@ -23,16 +23,17 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
     private readonly Lock gate = new();
     private readonly Dictionary<NodeId, (long UnixMs, double PerSecond)> polledRates = [];
     private AccessSketch? sketch;
+    private AccessSketch? imported;
     private DateTimeOffset decayed;
     private volatile Findings found = new([], [], [], null);
 
     /// <summary>Begins with a cluster of so many segments, and with what was saved of it, where something was.</summary>
     /// <param name="now">Model time.</param>
-    public void Begin(int segments, AccessSketch? saved, DateTimeOffset now)
+    public void Begin(int segments, SavedPatterns? saved, DateTimeOffset now)
     {
         lock (gate)
         {
-            sketch = saved ?? new AccessSketch(segments, options);
+            (sketch, imported) = (saved?.All ?? new AccessSketch(segments, options), saved?.Imported);
             decayed = now;
         }
     }
@@ -64,6 +65,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
         lock (gate)
         {
             sketch?.Merge(other);
+            (imported ??= new AccessSketch(other.Segments, options)).Merge(other);
         }
     }
 
@@ -84,13 +86,11 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
                 polledRates[report.Node] = (report.BucketUnixMs, serves ? polled.Commands * 1000.0 / report.BucketMs : 0);
             }
 
-            own.Break();
-            foreach (var sample in report.Samples)
+            var samples = report.Samples.Where(sample => sample.Segment.Value < own.Segments).ToList();
+            own.BeginReport(samples.ConvertAll(sample => (int)sample.Segment.Value));
+            foreach (var sample in samples)
             {
-                if (sample.Segment.Value < own.Segments)
-                {
-                    own.Add(StreamOf(report.Boot, sample.Connection), sample.UnixMs, sample.Segment.Value, sample.KeyHash, sample.Key);
-                }
+                own.Add(StreamOf(report.Boot, sample.Connection), sample.UnixMs, sample.Segment.Value, sample.KeyHash, sample.Key);
             }
         }
     }
@@ -107,19 +107,23 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
             var parts = (int)Math.Min(1000, (now - decayed).TotalHours * DecaysPerHalfLife / options.HalfLifeHours);
             if (sketch is not null && parts > 0)
             {
-                sketch.Decay(Math.Pow(0.5, (double)parts / DecaysPerHalfLife));
+                var factor = Math.Pow(0.5, (double)parts / DecaysPerHalfLife);
+                sketch.Decay(factor);
+                imported?.Decay(factor);
+                imported = imported?.Total >= options.LeastCount ? imported : null;
                 decayed += TimeSpan.FromHours(options.HalfLifeHours * parts / DecaysPerHalfLife);
             }
         }
     }
 
-    /// <summary>The sketch as it stands, as bytes that <see cref="AccessSketch.Read"/> reads; empty before <see cref="Begin"/>.</summary>
+    /// <summary>The sketch as it stands, as bytes that <see cref="SavedPatterns.Read"/> reads; empty before <see cref="Begin"/>.</summary>
     public byte[] Snapshot()
     {
         var stream = new MemoryStream();
         lock (gate)
         {
             sketch?.Write(new BinaryWriter(stream));
+            imported?.Write(new BinaryWriter(stream));
         }
 
         return stream.ToArray();
@@ -135,15 +139,9 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
             return;
         }
 
-        AccessSketch copy;
-        lock (gate)
-        {
-            copy = AccessSketch.Read(new BinaryReader(new MemoryStream(snapshot)), sketch!.Segments, options);
-        }
-
-        hosts = hosts?.Count == copy.Segments ? hosts : null;
-        var links = Clumps.Links(copy, options, hosts);
-        found = new Findings(links, Clumps.Find(copy, links, options), ChainFinder.Find(copy, options, hosts), now);
+        var copy = SavedPatterns.Read(snapshot, Segments, options);
+        var (links, clumps, chains) = PatternSearch.Run(copy.All, copy.Imported, hosts?.Count == copy.All.Segments ? hosts : null, options);
+        found = new Findings(links, clumps, chains, now);
     }
 
     /// <inheritdoc/>
@@ -153,7 +151,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
         lock (gate)
         {
             return new PatternSummary(
-                sketch?.Total ?? 0, options.HalfLifeHours, sketch?.SizeBytes ?? 0, latest.At, latest.Links.Count, latest.Clumps.Count, latest.Chains.Count,
+                sketch?.Total ?? 0, options.HalfLifeHours, (sketch?.SizeBytes ?? 0) + (imported?.SizeBytes ?? 0), latest.At, latest.Links.Count, latest.Clumps.Count, latest.Chains.Count,
                 latest.Clumps.Count == 0 ? 0 : latest.Clumps.Sum(c => c.Weight) / Math.Max(1, sketch?.PairTotal ?? 1));
         }
     }
@@ -163,7 +161,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
 
     /// <inheritdoc/>
     public IReadOnlyList<ChainView> ChainViews(int? segment) =>
-        [.. found.Chains.Where(c => segment is null || c.Segments.Contains(segment.Value)).Select(c => new ChainView(Ids(c.Segments), c.Count, c.Count * PerSecond(), c.Confidence, Finite(c.Lift)))];
+        [.. found.Chains.Where(c => segment is null || c.Segments.Contains(segment.Value)).Select(c => new ChainView(Ids(c.Segments), c.Count, c.Count * PerSecond(), c.Confidence, Finite(c.Lift)) { MayBeIncomplete = c.MayBeIncomplete })];
 
     /// <inheritdoc/>
     public IReadOnlyList<LinkView> LinkViews(int? segment) =>

@@ -9,7 +9,7 @@ internal sealed class PatternStore(IDbContextFactory<ControlPlaneDb> databases)
 {
     /// <summary>What was saved; null where nothing was, or nothing that can be used.</summary>
     /// <param name="unusable">Told why.</param>
-    public async Task<AccessSketch?> LoadAsync(int segments, PatternOptions options, Action<string> unusable, CancellationToken cancellation)
+    public async Task<SavedPatterns?> LoadAsync(int segments, PatternOptions options, Action<string> unusable, CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         return await db.Patterns.AsNoTracking().SingleOrDefaultAsync(p => p.Id == PatternRow.Only, cancellation) is { } row ? Read(row, segments, options, unusable) : null;
@@ -33,7 +33,7 @@ internal sealed class PatternStore(IDbContextFactory<ControlPlaneDb> databases)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var rows = await db.Patterns.AsNoTracking().Where(p => p.Id > PatternRow.Only).OrderBy(p => p.Id).ToListAsync(cancellation);
-        return [.. rows.Select(r => (r.Id, Sketch: Read(r, segments, options, unusable))).Where(r => r.Sketch is not null).Select(r => (r.Id, r.Sketch!))];
+        return [.. rows.Select(r => (r.Id, Sketch: Read(r, segments, options, unusable)?.All)).Where(r => r.Sketch is not null).Select(r => (r.Id, r.Sketch!))];
     }
 
     /// <summary>Saves the whole, and takes away what was left and is in it now: both or neither.</summary>
@@ -54,11 +54,11 @@ internal sealed class PatternStore(IDbContextFactory<ControlPlaneDb> databases)
         await db.SaveChangesAsync(cancellation);
     }
 
-    private static AccessSketch? Read(PatternRow row, int segments, PatternOptions options, Action<string> unusable)
+    private static SavedPatterns? Read(PatternRow row, int segments, PatternOptions options, Action<string> unusable)
     {
         try
         {
-            return AccessSketch.Read(new BinaryReader(new MemoryStream(row.Data)), segments, options);
+            return SavedPatterns.Read(row.Data, segments, options);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {

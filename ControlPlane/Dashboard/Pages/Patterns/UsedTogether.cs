@@ -7,12 +7,16 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
 /// <param name="IsSequence">They are accessed in this order.</param>
 internal sealed record UsedTogether(IReadOnlyList<SegmentId> Segments, bool IsSequence, double PerSecond)
 {
+    /// <inheritdoc cref="ChainView.MayBeIncomplete"/>
+    public bool MayBeIncomplete { get; init; }
+
     /// <summary>Each set of segments once, without those that are part of a larger one. The most frequent comes first.</summary>
     public static List<UsedTogether> Of(IEnumerable<ClumpView> groups, IEnumerable<ChainView> chains, IEnumerable<LinkView> pairs)
     {
         List<UsedTogether> found =
         [
-            .. chains.Select(chain => new UsedTogether([.. chain.Segments.Distinct()], true, chain.PerSecond)),
+            .. chains.Select(chain =>
+                new UsedTogether([.. chain.Segments.Distinct()], true, chain.PerSecond) { MayBeIncomplete = chain.MayBeIncomplete }),
             .. groups.Select(group => new UsedTogether(group.Segments, false, group.PerSecond)),
             .. pairs.Select(pair => new UsedTogether([pair.One, pair.Other], false, pair.PerSecond)),
         ];

@@ -100,14 +100,14 @@ public sealed class FindingTests
     {
         // Six nodes lead every sixth segment each; a connection goes to one of them. One segment has just moved from one to another.
         const int nodes = 6;
-        var (random, sketch) = (new Random(5), new AccessSketch(120, Options));
+        var (random, sketch) = (new Random(5), new AccessSketch(360, Options));
         for (var i = 0; i < 60_000; i++)
         {
             var connection = random.Next(30);
-            sketch.Add((ulong)connection, i, (connection % nodes) + (nodes * (int)(20 * Math.Pow(random.NextDouble(), 1.5))), 0, null);
+            sketch.Add((ulong)connection, i, (connection % nodes) + (nodes * (int)(60 * Math.Pow(random.NextDouble(), 1.5))), 0, null);
         }
 
-        int[] hosts = [.. Enumerable.Range(0, 120).Select(s => s == 8 ? 3 : s % nodes)];
+        int[] hosts = [.. Enumerable.Range(0, 360).Select(s => s == 8 ? 3 : s % nodes)];
         Assert.NotEmpty(Clumps.Links(sketch, Options));
         Assert.Empty(Clumps.Links(sketch, Options, hosts));
         Assert.Empty(ChainFinder.Find(sketch, Options, hosts));

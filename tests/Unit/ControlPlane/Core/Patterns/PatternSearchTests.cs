@@ -1,0 +1,89 @@
+using ShardConsole.ControlPlane.Core.Patterns;
+
+namespace ShardConsole.Unit.ControlPlane.Core.Patterns;
+
+/// <summary>One planted chain among random requests, sampled live on each node, imported from a log, or both.</summary>
+public sealed class PatternSearchTests
+{
+    private const int Segments = 1024, SamplesPerReport = 2000;
+
+    private static readonly PatternOptions Options = new();
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 60).Select(seed =>
+        new TheoryDataRow<int>(seed).WithTrait("Tier", seed < 2 ? "Fast" : "Slow"))];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void An_imported_chain_is_listed_alone_beside_live_random_traffic(int seed)
+    {
+        var (traffic, live, hosts) = Case(seed);
+        var (all, log) = (new AccessSketch(Segments, Options), new AccessSketch(Segments, Options));
+        live.ChainShare = 0;
+        Sample(all, live, 20_000 << (seed % 4), hosts);
+        foreach (var (visit, client, key) in traffic.Requests(traffic.EnoughVisits))
+        {
+            log.Add((ulong)(seed % 3 == 0 ? client : visit), 0, key, (ulong)key, null);
+        }
+
+        all.Merge(log);
+        var found = PatternSearch.Run(all, log, hosts, Options);
+
+        Assert.True(found.Chains is [{ MayBeIncomplete: false } chain] && chain.Segments.SequenceEqual(traffic.Chain), Say(traffic, found));
+        Assert.True(found.Links.All(link => link.One >= traffic.Keys), Say(traffic, found));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_live_chain_is_listed_as_far_as_its_node_sees_it(int seed)
+    {
+        var (traffic, _, hosts) = Case(seed);
+        Array.ForEach(traffic.Chain, key => hosts[key] = key == traffic.Chain[1] ? seed % 2 : 0);
+        var all = new AccessSketch(Segments, Options);
+        Sample(all, traffic, traffic.EnoughVisits, hosts);
+
+        var found = PatternSearch.Run(all, null, hosts, Options);
+
+        // Two keys that take turns on a connection have no order.
+        int[] seen = [.. traffic.Chain.Where(key => hosts[key] == 0)];
+        Assert.True(found.Chains.Count > 0 || (seen.Length == 2 && traffic.ChainShare > 0.05), Say(traffic, found));
+        Assert.True(found.Chains.All(chain => chain.MayBeIncomplete && chain.Segments.SequenceEqual(seen)), Say(traffic, found));
+        Assert.True(found.Links.All(link => link.One >= traffic.Keys), Say(traffic, found));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Random_traffic_gives_nothing_even_after_a_tenth_of_the_segments_have_moved(int seed)
+    {
+        var (traffic, _, hosts) = Case(seed);
+        var all = new AccessSketch(Segments, Options);
+        traffic.ChainShare = 0;
+        Sample(all, traffic, 200_000, hosts);
+        int[] moved = [.. hosts.Select((host, segment) => segment % 10 == 0 ? hosts[(segment + 1) % Segments] : host)];
+
+        // A log that was recorded on the nodes is such a sample.
+        var found = PatternSearch.Run(all, seed % 2 == 0 ? all : null, seed % 2 == 0 ? hosts : moved, Options);
+
+        Assert.True(found is { Links: [], Chains: [] }, Say(traffic, found));
+    }
+
+    private static (VisitTraffic Traffic, VisitTraffic Other, int[] Hosts) Case(int seed)
+    {
+        var random = new Random(seed);
+        var (nodes, keys) = (random.Next(3, 13), random.Next(2) == 0 ? random.Next(40, 120) : 1000);
+        return (new(seed, keys), new(seed + 1000, keys), [.. Enumerable.Range(0, Segments).Select(_ => random.Next(nodes))]);
+    }
+
+    // Each client keeps a connection to each node, and a report ends all sequences.
+    private static void Sample(AccessSketch into, VisitTraffic traffic, int visits, int[] hosts)
+    {
+        foreach (var report in traffic.Requests(visits).Chunk(SamplesPerReport).SelectMany(second => second.GroupBy(one => hosts[one.Key])))
+        {
+            into.BeginReport([.. report.Select(one => one.Key)]);
+            report.ToList().ForEach(one => into.Add((ulong)one.Client, 0, one.Key, (ulong)one.Key, null));
+        }
+    }
+
+    private static string Say(VisitTraffic traffic, FoundPatterns found) =>
+        $"{traffic}: {string.Join("; ", found.Chains.Take(5).Select(chain => $"{string.Join('>', chain.Segments)} {chain.Count:0}"))}, and "
+        + string.Join("; ", found.Links.Take(12).Select(link => $"{link.One}-{link.Other} {link.Weight:0} x{link.Lift:0.0}"));
+}
