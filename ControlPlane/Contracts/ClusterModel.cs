@@ -179,6 +179,9 @@ internal sealed record NeedsYou(string Kind, string Title, string Detail, string
     /// <summary>Approving that plan moves nothing.</summary>
     public bool IsAdvice { get; init; }
 
+    /// <summary>That plan's overload had begun, or was over, when the plan was made.</summary>
+    internal bool IsUnpredicted { get; init; }
+
     /// <summary>That plan's suggested start, in model time; null: immediately.</summary>
     public DateTimeOffset? StartAt { get; init; }
 

@@ -99,11 +99,18 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
         return frames;
     }
 
-    /// <summary>Start of the oldest frame, Unix seconds; null when there is none.</summary>
+    /// <summary>When the history begins, Unix seconds; null if there is no frame. An hourly frame may begin before its first measurement.</summary>
     public async Task<long?> OldestAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
-        return await db.Frames.MinAsync(f => (long?)f.Start, cancellation);
+        var firsts = await db.Frames.GroupBy(f => f.Tier, (tier, frames) => new { Tier = tier, Start = frames.Min(f => f.Start) }).ToListAsync(cancellation);
+        var oldest = firsts.MinBy(first => (first.Start, -first.Tier));
+        foreach (var finer in firsts.OrderByDescending(first => first.Tier))
+        {
+            oldest = finer.Tier < oldest!.Tier && finer.Start < oldest.Start + ((HistoryTier)oldest.Tier).Seconds() ? finer : oldest;
+        }
+
+        return oldest?.Start;
     }
 
     /// <summary>Writes frames over those of the same key, and the state of the intake with them: both or neither.</summary>

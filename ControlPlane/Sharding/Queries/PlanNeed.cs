@@ -30,6 +30,7 @@ internal static class PlanNeed
         {
             Plan = stored.Id,
             IsAdvice = advice is not null,
+            IsUnpredicted = findings.CrossesAt <= plan.MadeAt,
             StartAt = stored.StartAt,
             PlannedUntil = findings.PlannedUntil,
         };

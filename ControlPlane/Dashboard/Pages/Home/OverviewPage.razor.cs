@@ -174,7 +174,7 @@ public sealed partial class OverviewPage
     {
         var now = Queries.Summary().Now;
         var planned = need.PlannedUntil is { } end ? $" The plan covers the time until {Zone.When(end, now)}." : "";
-        return need.Until is not { } until ? planned
+        return need.Until is not { } until || need.IsUnpredicted ? planned
             : need.Kind != "plan" ? until > now ? $" Predicted for {Zone.When(until, now)}." : ""
             : planned + (until > now ? $" {(need.IsAdvice ? "Needed" : "Approve")} before {Zone.When(until, now)}." : $" Overdue: the overload was predicted for {Zone.When(until, now)}.");
     }

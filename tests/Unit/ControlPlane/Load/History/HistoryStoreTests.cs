@@ -84,6 +84,18 @@ public sealed class HistoryStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task The_history_begins_with_its_first_report_and_not_with_the_hour_of_that()
+    {
+        using var store = await StoreAsync();
+        await store.RecordAsync(Slice(Start.AddMinutes(17), 10, (0, 10)), default);
+        await store.FlushAsync(() => [], default);
+
+        using var restarted = await StoreAsync();
+
+        Assert.Equal(Start.AddMinutes(17), restarted.Oldest);
+    }
+
+    [Fact]
     public async Task A_report_that_comes_after_its_frame_was_written_and_forgotten_is_added_to_it()
     {
         using var store = await StoreAsync();
