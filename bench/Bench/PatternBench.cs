@@ -24,12 +24,24 @@ internal static class PatternBench
     {
         var data = Given.Data("Folder of the request logs", "requests");
         var seed = Given.Whole("--seed", Usual, "Seed of the generated log", least: 0);
-        var command = new Command("patterns", "Access patterns: planted clumps and chains found again, hot keys of real request logs, records a second.") { data, seed };
-        command.SetAction(given => Run(given.GetValue(data)!.FullName, given.GetValue(seed)));
+        var trials = Given.Whole("--trials", 6, "Trials on real nodes, of a minute or two each", least: 0);
+        var command = new Command("patterns", "Access patterns: planted clumps and chains found again, hot keys of real request logs, records a second.") { data, seed, trials };
+        command.SetAction(async (given, _) =>
+        {
+            var (first, count, passed) = (given.GetValue(seed), given.GetValue(trials), 0);
+            Run(given.GetValue(data)!.FullName, first);
+            foreach (var trial in Enumerable.Range(first, count).Select(one => new Patterns.PatternTrial(one)))
+            {
+                passed += await trial.RunAsync() ? 1 : 0;
+            }
+
+            Console.WriteLine($"RESULT pattern_trials trials={count} passed={passed}");
+            return passed == count ? 0 : 1;
+        });
         return command;
     }
 
-    private static int Run(string data, int seed)
+    private static void Run(string data, int seed)
     {
         var options = new PatternOptions();
         var planted = PlantedLog.Create(Segments, seed);
@@ -61,7 +73,6 @@ internal static class PatternBench
         var (rate, bytes) = Speed(options);
         Print($"16384 segments: {rate / 1e6:0.00} million records/s on one core, {bytes / 1048576.0:0.0} MiB at most");
         Print($"RESULT patterns clump_precision={clumps.Precision:0.000} clump_recall={clumps.Recall:0.000} chain_precision={chains.Precision:0.000} chain_recall={chains.Recall:0.000} hot_key_recall={least:0.000} records_s={rate:0} bytes={bytes}");
-        return 0;
     }
 
     private static void Print(FormattableString line) => Console.WriteLine(line.ToString(CultureInfo.InvariantCulture));

@@ -39,16 +39,24 @@ internal sealed class VisitTraffic
             var client = random.Next(Clients);
             if (open[client].Keys is not { Count: > 0 })
             {
-                open[client] = (begun++, new(random.NextDouble() < ChainShare ? Chain : RandomKeys()));
+                open[client] = (begun++, new(random.NextDouble() < ChainShare ? Chain : RandomKeys(random)));
             }
 
             yield return (open[client].Visit, client, open[client].Keys.Dequeue());
         }
     }
 
+    /// <summary>The endless requests of one client. Several clients may read theirs at once.</summary>
+    public IEnumerable<(int Visit, int Key)> OfOneClient(int client, bool hasChain)
+    {
+        var own = new Random(client);
+        return Enumerable.Range(0, int.MaxValue)
+            .SelectMany(_ => hasChain && own.NextDouble() < ChainShare ? Chain : RandomKeys(own), (visit, key) => (visit, key));
+    }
+
     public override string ToString() =>
         $"{ChainShare:P1} of the visits, {Keys} keys, {Clients} clients, random visits of up to {LongestVisit} requests";
 
-    private int[] RandomKeys() =>
-        [.. Enumerable.Range(0, random.Next(1, LongestVisit + 1)).Select(_ => (int)(Keys * Math.Pow(random.NextDouble(), skew)))];
+    private int[] RandomKeys(Random from) =>
+        [.. Enumerable.Range(0, from.Next(1, LongestVisit + 1)).Select(_ => (int)(Keys * Math.Pow(from.NextDouble(), skew)))];
 }
