@@ -10,10 +10,13 @@ namespace ShardConsole.ControlPlane.Core.Planning.Search;
 internal sealed class Offloading(LocalSearch search, Valuation start)
 {
     private const int RankedTargets = 128, TargetsPerUnit = 12;
-    private const int ChainBreadth = 6, LongestChain = 24, LongestTransferChain = 4;
+    private const int ChainBreadth = 6, ChainTargets = 2, LongestChain = 24, LongestTransferChain = 4;
 
     /// <summary>A chain is found where all targets are nearly full, and leaves them fuller. So it has to save twice its price.</summary>
     private const int ChainSurcharge = 2;
+
+    /// <summary>The share of its node's harm that a chain has to save.</summary>
+    private const double LeastChainShare = 0.1;
 
     /// <summary>The round trip that doubles a candidate's price. It is so long that distance only breaks ties.</summary>
     private const double FarMicros = 1e6;
@@ -77,13 +80,13 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
     private bool TryMove(Subject source) => TryMove(source, TargetCeilings.For(source, Current));
 
-    private bool TryMove(Subject source, Objective? ceilings)
+    private bool TryMove(Subject source, Objective? ceilings, int targetsPerUnit = TargetsPerUnit)
     {
         var (targets, best) = (TargetsFor(source), default(Candidate));
         foreach (var (moves, relief) in candidates.Of(Current, source, targets))
         {
             // No target improves on the mere removal.
-            foreach (var placed in Placements(moves, targets, TargetsPerUnit).Where(placed => Beats(best, placed, relief, out _)))
+            foreach (var placed in Placements(moves, targets, targetsPerUnit).Where(placed => Beats(best, placed, relief, out _)))
             {
                 best = Better(best, placed, search.Try(Current, placed), ceilings);
             }
@@ -133,12 +136,20 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     private bool TryChain(Subject source)
     {
         var (before, targets) = (Current, TargetsFor(source));
-        var (best, most, ceilings) = (before, 0.0, TargetCeilings.For(source, before));
+        var (best, most) = (before, LeastChainShare * before.Relievable(NodeOf(source)));
+
+        // A chain that only shifts an overload gains little more than noise, so only a requested plan may do that.
+        var ceilings =
+            search.Model.Input.Episodes is null ? TargetCeilings.For(source, before) : Objective.ForOverload(steps, search.Options);
         var heaviest = candidates.Of(before, source, targets).OrderByDescending(unit => unit.Relief.Saved).Take(ChainBreadth);
-        foreach (var moves in heaviest.SelectMany(unit => Placements(unit.Moves, targets, ChainBreadth)).ToList())
+        var starts = heaviest.SelectMany(unit => Placements(unit.Moves, targets, ChainBreadth)
+            .OrderByDescending(moves => search.Try(before, moves).Rank).Take(ChainTargets).Select(moves => (moves, unit.Relief.Saved)));
+        foreach (var (moves, relief) in starts.ToList())
         {
+            // The most that the chain could save bounds its price.
+            var mostPrice = before.Price + ((relief + before.SavedOnEmptiedTarget(moves) - most) / ChainSurcharge);
             Current = before.With(moves);
-            PassOn(moves[0].To, before);
+            PassOn(moves[0].To, before, mostPrice);
             var gain = Current.Saved - before.Saved - (ChainSurcharge * (Current.Price - before.Price));
             var (after, chain) = (Current, search.Current.Changes.Skip(before.Placement.Changes.Count).ToArray());
             Current = before;
@@ -153,14 +164,14 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     }
 
     // Offloads a shard and its nodes for as long as they are worse off than before.
-    private void PassOn(int shard, Valuation before)
+    private void PassOn(int shard, Valuation before, double mostPrice)
     {
         double Added(Subject subject) => -Current.ExposureOf(subject).Compare(before.LoadsOf(subject), Current.LoadsOf(subject)).Saved;
 
-        for (var moves = 0; moves < LongestChain && !search.IsSpent; moves++)
+        for (var moves = 0; moves < LongestChain && !search.IsSpent && Current.Price < mostPrice; moves++)
         {
             var worst = search.Model.SubjectsOf(shard).Where(subject => subject.IsLimited).MaxBy(Added);
-            if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true) || !TryMove(worst, ceilings: null))
+            if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true) || !TryMove(worst, null, ChainTargets + 1))
             {
                 return;
             }
@@ -217,6 +228,9 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
         return Current.Value > before.Value + 1;
     }
+
+    private Subject NodeOf(Subject source) =>
+        !source.IsNode && search.Current.LeaderOf(source.Owner) is >= 0 and var node ? search.Model.Resources[node][0] : source;
 
     private int[] TargetsFor(Subject source) =>
         Array.FindAll(search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target));

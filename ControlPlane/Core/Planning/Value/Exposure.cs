@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Core.Planning.Value;
 internal sealed class Exposure
 {
     /// <summary>The chance that a load turns out higher by the headroom. It makes a plan aim below the limit.</summary>
-    private const float Underestimate = 0.25f, UnderestimateOfPresent = 0.05f;
+    private const float Underestimate = 0.25f;
 
     /// <summary>
     /// The weight of the squared demand beyond the capacity. It spreads a predicted peak that fits nowhere, which may be too high.
@@ -28,7 +28,6 @@ internal sealed class Exposure
     private readonly float[] scales;
     private readonly float[] floors;
     private readonly float[] tails;
-    private readonly float[] chances;
     private readonly float slope;
     private readonly float headroom;
 
@@ -40,8 +39,6 @@ internal sealed class Exposure
         var length = (Scenarios.Length + Vector<float>.Count - 1) / Vector<float>.Count * Vector<float>.Count;
         (Baseline, weights, scales, floors) = (new float[length], new float[length], new float[length], new float[length]);
         (tails, rankWeights) = (new float[length], new float[length]);
-        chances = [.. Enumerable.Repeat(Underestimate, length)];
-        chances.AsSpan(RangeOf(ScenarioKind.Present)).Fill(UnderestimateOfPresent);
         tails.AsSpan(RangeOf(ScenarioKind.Forecast)).Fill(Tail);
         foreach (var (segment, role) in placement.CarriedBy(subject))
         {
@@ -101,6 +98,10 @@ internal sealed class Exposure
         }
     }
 
+    /// <summary>The loads without any segment.</summary>
+    public float[] FixedLoads() =>
+        [.. Scenarios.Select(scenario => (float)scenario.Fixed), .. new float[Baseline.Length - Scenarios.Length]];
+
     /// <summary>The likely load in a scenario, as a ratio of the limit.</summary>
     public double Ratio(float[] loads, int scenario) => scales[scenario] * loads[scenario];
 
@@ -120,11 +121,19 @@ internal sealed class Exposure
         var (saved, rank) = (Vector<float>.Zero, Vector<float>.Zero);
         for (var k = 0; k < weights.Length; k += Vector<float>.Count)
         {
-            var (weight, scale, floor) = (new Vector<float>(weights, k), new Vector<float>(scales, k), new Vector<float>(floors, k));
+            var (scale, rankWeight) = (new Vector<float>(scales, k), new Vector<float>(rankWeights, k));
             var (from, to) = (scale * new Vector<float>(before, k), scale * new Vector<float>(after, k));
-            var (rateBefore, rateAfter) = (Rate(from, k), Rate(to, k));
-            saved += weight * (Vector.MaxNative(floor, rateBefore) - Vector.MaxNative(floor, rateAfter));
-            rank += new Vector<float>(rankWeights, k) * (rateBefore - rateAfter + (Evenness * (from - to) * (from + to)));
+            rank += rankWeight * Evenness * (from - to) * (from + to);
+
+            // The search spends most of its time here, and most scenarios are harmless.
+            if (Vector.LessThanOrEqualAll(headroom * Vector.MaxNative(from, to), Vector<float>.One))
+            {
+                continue;
+            }
+
+            var (floor, rateBefore, rateAfter) = (new Vector<float>(floors, k), Rate(from, k), Rate(to, k));
+            saved += new Vector<float>(weights, k) * (Vector.MaxNative(floor, rateBefore) - Vector.MaxNative(floor, rateAfter));
+            rank += rankWeight * (rateBefore - rateAfter);
         }
 
         return (Vector.Sum(saved), Vector.Sum(rank));
@@ -145,8 +154,8 @@ internal sealed class Exposure
 
     private Vector<float> Rate(Vector<float> ratio, int first)
     {
-        var (tail, chance) = (new Vector<float>(tails, first), new Vector<float>(chances, first));
-        return ((Vector<float>.One - chance) * Harm(ratio, tail)) + (chance * Harm(headroom * ratio, tail));
+        var tail = new Vector<float>(tails, first);
+        return ((1 - Underestimate) * Harm(ratio, tail)) + (Underestimate * Harm(headroom * ratio, tail));
     }
 
     // SlowSeconds.Rate with the tail, of a load that is given as a ratio of the limit.

@@ -13,6 +13,11 @@ internal sealed class PresentLoad
     /// <summary>The ages at which the layers end, in seconds. A young rise needs the finest ones.</summary>
     private static readonly double[] Edges = [5, 10, 15, 20, 30, 40, 55, 75, 95, 120, 150, 180, 480, 1200, 3600];
 
+    /// <summary>The share by which a segment's load varies from one sample to the next, and from one period to the next.</summary>
+    private const double SampleNoise = 0.3, PeriodNoise = 0.2;
+
+    private const double SteadySeconds = 60;
+
     private readonly ScoreBoard board;
     private readonly MeasuredLoad measured;
 
@@ -24,8 +29,10 @@ internal sealed class PresentLoad
         Ages = [.. layers.Select(layer => (layer.From, layer.To))];
         Served = FieldOf(1, (role, segment, _) => Latest(role, segment, samples[0].Sample));
 
+        var minute = samples.TakeWhile(sample => sample.From < SteadySeconds).Skip(1).Select(sample => sample.Sample).ToArray();
+        var steady = FieldOf(1, (role, segment, _) => Steady(Served.Means(role, segment)[0], minute, role, segment));
         double Lasting(LoadRole role, int segment, int layer) =>
-            double.MinNumber(Served.Means(role, segment)[0], layers[layer].MeanOf(role, segment));
+            Lasted(steady.Means(role, segment)[0], layers[layer].MeanOf(role, segment));
         var lasting = FieldOf(layers.Count, Lasting);
         var factors = DemandFactors(placement.Model, lasting);
         Layers = factors.Count == 0 ? lasting
@@ -39,6 +46,26 @@ internal sealed class PresentLoad
 
     /// <summary>The period of each layer, in seconds before now.</summary>
     public (double From, double To)[] Ages { get; }
+
+    // The mean since the load last changed by more than its noise.
+    private static double Steady(double latest, LoadSample[] earlier, LoadRole role, int segment)
+    {
+        var (mean, count) = (latest, 1);
+        foreach (var sample in earlier)
+        {
+            if (segment >= sample.Of(role).Length || !(Math.Abs(sample.Of(role)[segment] - mean) <= SampleNoise * mean))
+            {
+                break;
+            }
+
+            mean += (sample.Of(role)[segment] - mean) / ++count;
+        }
+
+        return mean;
+    }
+
+    // The lower of two noisy values would be too low.
+    private static double Lasted(double now, double then) => then < (1 - PeriodNoise) * now ? then : now;
 
     private LoadField FieldOf(int steps, Func<LoadRole, int, int, double> load) => LoadField.Certain(
         [.. Enumerable.Repeat(board.MadeAt, steps)], [.. Enumerable.Repeat(TimeSpan.Zero, steps)], board.Map.SegmentCount, load);

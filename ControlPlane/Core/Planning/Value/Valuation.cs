@@ -119,6 +119,15 @@ internal sealed class Valuation
         return worth;
     }
 
+    /// <summary>What moves would save on their target if it passed all of its other load on. It is negative if they overload it alone.</summary>
+    public double SavedOnEmptiedTarget(Change[] moves) =>
+        Placement.Model.SubjectsOf(moves[0].To).Where(subject => subject.IsLimited).Select(ExposureOf).Sum(exposure =>
+        {
+            var alone = exposure.FixedLoads();
+            Array.ForEach(moves, move => exposure.Add(alone, Placement.RoleOf(exposure.Subject, move.To), move.Item, 1));
+            return exposure.Compare(LoadsOf(exposure.Subject), alone).Saved;
+        });
+
     private Harm? FilledBy(Exposure exposure, float[] after)
     {
         var (node, before) = (exposure.Subject, exposure.Baseline);

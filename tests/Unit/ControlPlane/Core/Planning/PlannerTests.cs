@@ -143,9 +143,9 @@ public sealed class PlannerTests
     {
         var result = Run(new ClusterCase { Nodes = 3, Shards = 3, HasForecast = hasForecast }.With(1, [.. Enumerable.Repeat(5.0, 30)]).With(2, 20).With(3, 20).Plan());
 
-        // Segments of 5 leave 150. A forecast may be too low by more than a measurement, so it earns a wider margin.
-        Assert.Equal(hasForecast ? 13 : 12, result.Plan!.Moves.Length);
-        Assert.Equal(hasForecast ? 85 : 90, result.Shards[0].AfterMillicores, 1e-3);
+        // Segments of 5 leave 150, down to the headroom below the threshold.
+        Assert.Equal(13, result.Plan!.Moves.Length);
+        Assert.Equal(85, result.Shards[0].AfterMillicores, 1e-3);
     }
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class SurpriseValueTests
     private static readonly PlanningOptions Options = new();
 
     [Theory]
-    [InlineData(780, 90, false)]
+    [InlineData(780, 40, false)]
     [InlineData(780, 180, true)]
     [InlineData(850, 30, false)]
     [InlineData(850, 75, true)]

@@ -63,10 +63,9 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
     }
 
     // A saturated node hides its demand, so a high peak takes several plans. A ramp takes up to one a minute.
-    // A peak that does not fit gets further rounds for as long as it lasts.
     private static IEnumerable<string> Violations(PeakCase peak, RunLog run, string name)
     {
-        var mostPlans = 6 + (2 * Math.Log2(peak.Height / peak.Quiet)) + peak.RampMinutes + (peak.Fits() ? 0 : peak.Minutes / 3.0);
+        var mostPlans = 6 + (2 * Math.Log2(peak.Height / peak.Quiet)) + peak.RampMinutes;
         (bool Holds, string Otherwise)[] properties =
         [
             (run.LongestWaitSeconds <= 120 || !peak.Fits(), $"a node stayed saturated for {run.LongestWaitSeconds} s beyond the copy time"),
