@@ -14,13 +14,16 @@ internal static class RecordCeiling
     /// <summary>The first day has not shown the daily peak yet.</summary>
     private const double FirstDayMargin = 2;
 
+    /// <summary>Below this share of the record, a load is a floor, which says nothing about the peaks on it.</summary>
+    private const double FairShare = 0.125;
+
     /// <summary>A trend has raised the peak of this many periods in a row.</summary>
     private const int Periods = 3;
 
     public static void Apply(SeriesState state, ForecastPath path)
     {
         var (day, hour) = (state.Cadence.Day, Math.Max(1, state.Cadence.Day / 24));
-        var record = (state.Length < day ? FirstDayMargin * state.Largest : state.Largest) + Excess(state, hour);
+        var record = (state.Length < day ? FirstDayMargin * state.Largest : state.Largest) + Rise(state, hour);
         var (hourly, daily, weekly) = (Trend.Of(state, hour), Trend.Of(state, day), Trend.Of(state, 7 * day));
         for (var step = 1; step <= path.Horizon; step++)
         {
@@ -44,8 +47,9 @@ internal static class RecordCeiling
         }
     }
 
-    // How far the last hour lies above that hour of every day in the last week. The next peak may be as much higher.
-    private static double Excess(SeriesState state, int hour)
+    // How far the last hour lies above that hour of every day in the last week. The next peak may be as much higher, or higher in
+    // proportion if that hour usually has a fair part of the record.
+    private static double Rise(SeriesState state, int hour)
     {
         var before = 0f;
         for (var back = 1; back <= 7; back++)
@@ -53,7 +57,10 @@ internal static class RecordCeiling
             before = Math.Max(before, Highest(state, state.Length - (back * state.Cadence.Day), hour));
         }
 
-        return before > 0 ? Math.Max(0, Highest(state, state.Length, hour) - before) : 0;
+        var excess = before > 0 ? Math.Max(0, Highest(state, state.Length, hour) - before) : 0;
+        var lastHour = state.Values[Math.Max(0, state.Length - hour)..state.Length];
+        var held = Ranks.Select(lastHour, lastHour.Length / 2);
+        return before < FairShare * state.Largest ? excess : Math.Max(excess, state.Largest * Math.Min(1, (Margin * held / before) - 1));
     }
 
     // A gap is stored as a negative value, so it counts as no load.
