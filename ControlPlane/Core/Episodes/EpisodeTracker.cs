@@ -27,19 +27,13 @@ internal static class EpisodeTracker
         return new([.. episodes.OfType<Episode>()]);
     }
 
-    /// <summary>The names of the shards and nodes whose latest reading exceeds their CPU limit.</summary>
-    public static HashSet<string> OverCpuLimit(ClusterLoad load) =>
-        [.. Readings(load).Where(reading => reading.Resource is null && IsOver(reading, load)).Select(reading => reading.Subject)];
-
-    private static bool IsOver(Reading reading, ClusterLoad load) => reading.Load > (reading.IsNode ? load.ComfortZone : 1);
-
     private static Episode? Next(Episode? episode, Reading reading, ClusterLoad load, DateTimeOffset now, double seconds)
     {
-        var interval = load.Newest.Span.TotalSeconds * load.Pace;
+        var (interval, isOver) = (load.Newest.Span.TotalSeconds * load.Pace, reading.Load > (reading.IsNode ? load.ComfortZone : 1));
 
         // Scores are refreshed between two polls, so part of a new reading's interval was already counted, at the earlier rate.
         var recounted = Math.Max(0, Math.Min(interval, Saturation.WindowMs / 1000.0) - seconds);
-        if (IsOver(reading, load))
+        if (isOver)
         {
             // A reading covers only its own interval. Before that, the lower of two readings is certain.
             var covered = Math.Min(seconds, interval);
@@ -84,7 +78,7 @@ internal static class EpisodeTracker
 
             // Requests queue from the moment that a node is full, so harm does not jump at saturation.
             var saturation = node.IsSaturated ? 1 : (cpu - PlanLimits.Full) / (1 - PlanLimits.Full);
-            var rate = Math.Min(SaturatedRate, double.MaxNumber(load.HarmAt(cpu), saturation * SaturatedRate));
+            var rate = Math.Min(SaturatedRate, double.MaxNumber(SlowSeconds.Rate(cpu, load.ComfortZone), saturation * SaturatedRate));
             yield return new(name, true, null, cpu, led[node.Member.Id].SelectMany(load.Owned.Of), rate);
             yield return new(name, true, NodeResource.Memory, node.Evicts ? 0 : ClusterLoad.Ratio(use?.MemoryBytes, has.MemoryBytes), []);
             yield return new(name, true, NodeResource.Disk, ClusterLoad.Ratio(use?.DiskBytesPerSecond, has.DiskBytesPerSecond), []);
@@ -92,8 +86,7 @@ internal static class EpisodeTracker
                 name, true, NodeResource.Network, ClusterLoad.Ratio(use?.NetworkBytesPerSecond, has.NetworkBytesPerSecond), []);
             foreach (var shard in led[node.Member.Id])
             {
-                var millicores = double.IsNaN(cpu) ? cpu : load.Newest.Sum(LoadRole.Lead, load.Owned.Of(shard));
-                yield return new(shard.ToString(), false, null, millicores / load.ThresholdMillicores, load.Owned.Of(shard));
+                yield return new(shard.ToString(), false, null, double.IsNaN(cpu) ? cpu : load.RatioOf(shard), load.Owned.Of(shard));
             }
         }
     }

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -63,7 +62,7 @@ internal static class Scorer
             ForecastAt = outlook.Gap is null ? input.Cpu!.Frame.MadeAt : null,
             Quantile = options.Quantile,
             Measured = input.Measured,
-            OverNow = EpisodeTracker.OverCpuLimit(load),
+            OverNow = load.OverLimit(),
         };
     }
 

@@ -96,7 +96,7 @@ internal sealed class Demand
             var lasted = Math.Clamp((age - KeylessGraceSeconds - period.From) / (period.To - period.From), 0, 1);
             var keyless = double.Lerp(Math.Min(leastBase, subject.Base), subject.Base, lasted);
             var scenario = new Scenario(weight, 0) { Fixed = isCalm ? subject.Base + loads[0] - loads[k] : keyless };
-            return Within(subject, scenario, 1, isReason: !isCalm);
+            return Within(subject, scenario, PlanLimits.Hot, isReason: !isCalm);
         }).ToArray();
 
         // The end of a surprise is unknown, so a plan's benefit counts it as an hour.

@@ -116,7 +116,7 @@ public sealed class OrdinaryDayTests
     public async Task A_plan_that_waits_for_a_person_stays_the_same_and_expires_when_its_load_has_ended(int seed)
     {
         var day = new Day(seed);
-        var scenario = day.With((tenant, minute) => day.Viral(tenant, 0, minute is < 0 or > 6 ? 0 : 0.95), 9);
+        var scenario = day.With((tenant, minute) => day.Viral(tenant, 0, minute is < 0 or > 6 ? 0 : 0.95), 17);
 
         var run = await PlayAsync(scenario with { Policy = Policy with { Enabled = false } });
 

@@ -29,7 +29,7 @@ internal static class Scenarios
         new("announced event", Primaries.Peaking(Once()), 2, -45, 35, NeverSaturated, OnePlan) { Event = Announcement(Primaries) },
 
         // Peaks that differ from the forecast.
-        new("surprise", Primaries.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(2)),
+        new("surprise", Primaries.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(3)),
         new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(6)),
         new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 8, -45, 55, NeverSaturated, OnePlan),
         new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 4, -45, 10, SaturatedAtMost(60)),

@@ -15,13 +15,13 @@ public sealed class CourseRunTests
     [Fact]
     public void Reacting_leaves_what_passes_before_it_is_seen()
     {
-        // From the second hour on n1 bears 800 of 1000. A plan moves one of its segments before; whoever reacts does it once it has lasted two minutes.
+        // From the second hour on n1 bears 800 of 1000. A plan moves one of its segments before; whoever reacts does it once it has lasted a minute.
         var input = Hot().Plan();
 
         var courses = Of(input, new SegmentMoved(new SegmentId(0), ClusterCase.Shard(2), ""));
 
-        Assert.Equal((23 * 60.0, 3.0, 0.0), (courses.NoMove.MinutesOver, courses.Reacting.MinutesOver, courses.WithPlan.MinutesOver));
-        Assert.Equal(((3 * 0.8) + (57 * 0.5)) / 60, courses.Reacting.Busiest[12], 3);
+        Assert.Equal((23 * 60.0, 2.0, 0.0), (courses.NoMove.MinutesOver, courses.Reacting.MinutesOver, courses.WithPlan.MinutesOver));
+        Assert.Equal(((2 * 0.8) + (58 * 0.5)) / 60, courses.Reacting.Busiest[12], 3);
         Assert.Equal(0.5, courses.Reacting.Busiest[13], 3);
         Assert.Equal(courses.NoMove.Busiest.Take(12), courses.Reacting.Busiest.Take(12));
     }
@@ -37,7 +37,7 @@ public sealed class CourseRunTests
         Assert.Equal(24 * 60, courses.NoMove.MinutesOver);
 
         // So mild an excess takes minutes to pay for a plan.
-        Assert.Equal(7, courses.Reacting.MinutesOver);
+        Assert.Equal(3, courses.Reacting.MinutesOver);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class CourseRunTests
     {
         var (input, options) = (Hot().Plan() with { ClockFactor = clock }, new PlanningOptions { MinGainMinutes = minimum });
 
-        Assert.Equal(3, CourseRun.Of(input, map => Throughout(map), null, Scoring, options, ControlReplay.Reactive(Scoring, options), CancellationToken.None).Reacting.MinutesOver);
+        Assert.Equal(2, CourseRun.Of(input, map => Throughout(map), null, Scoring, options, ControlReplay.Reactive(Scoring, options), CancellationToken.None).Reacting.MinutesOver);
     }
 
     private static ClusterCase Hot() => new ClusterCase { Threshold = 1e6, Course = (s, k) => s < 2 && k >= 12 ? 4 : 1 }.With(1, 100, 100).With(2, 100);

@@ -15,13 +15,13 @@ public sealed class PaperPolicyTests
     [Fact]
     public void Reactive_relieves_an_overload_after_it_was_seen()
     {
-        // From minute 10 on n1 bears 800: confirmed at minute 12, moved within that minute, relieved from minute 13 on.
+        // From minute 10 on n1 bears 800: confirmed at minute 11, moved within that minute, relieved from minute 12 on.
         var loads = PaperCase.Of(30, m => m < 10 ? [100, 100, 100] : [400, 400, 100]);
 
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
-        Assert.Equal(PaperCase.Start.AddMinutes(12), Assert.Single(result.Moves).AskedAt);
-        Assert.Equal(3, result.OverloadNodeMinutes, 9);
+        Assert.Equal(PaperCase.Start.AddMinutes(11), Assert.Single(result.Moves).AskedAt);
+        Assert.Equal(2, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class PaperPolicyTests
         var result = PaperCase.Run(cluster, PaperCase.Of(30, _ => [400, 100, 400], followRatio: 0.1), ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
         Assert.Equal((1, 0), (result.Transfers, result.Moves.Count));
-        Assert.Equal(2, result.OverloadNodeMinutes, 9);
+        Assert.Equal(1, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]

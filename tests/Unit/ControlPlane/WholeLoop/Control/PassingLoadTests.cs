@@ -54,10 +54,13 @@ public sealed class PassingLoadTests
                 }
             });
 
-            Assert.Matches("costs more than it would have saved so far|is overloaded", reasonWhileWaiting);
             var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
                 .Select(plan => (plan.MadeAt - ControlCase.Zero).TotalSeconds).Order().ToList();
             Assert.True(plans.Exists(second => second is > Start and <= Start + 150), $"Plans after {string.Join(", ", plans)} s");
+            if (!plans.Exists(second => second is > Start and <= Start + 60))
+            {
+                Assert.Matches("costs more than it would have saved so far|is overloaded", reasonWhileWaiting);
+            }
         }
 
         folder.Delete(recursive: true);

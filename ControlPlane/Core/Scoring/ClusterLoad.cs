@@ -1,7 +1,6 @@
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
-namespace ShardConsole.ControlPlane.Core.Episodes;
+namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>What is measured, without any forecast. Arrays are in the order of the members.</summary>
 internal sealed record ClusterLoad(
@@ -22,7 +21,15 @@ internal sealed record ClusterLoad(
 
     public NodeId LeaderOf(ShardInfo shard) => Placement.LeaderOf(shard, alive);
 
-    public double HarmAt(double utilisation) => SlowSeconds.Rate(utilisation, ComfortZone);
+    /// <summary>A shard's latest load as a ratio of the sharding threshold.</summary>
+    public double RatioOf(ShardId shard) => Newest.Sum(LoadRole.Lead, Owned.Of(shard)) / ThresholdMillicores;
+
+    /// <summary>The names of the nodes and shards whose latest CPU load exceeds their limit.</summary>
+    public HashSet<string> OverLimit() =>
+    [
+        .. Members.Zip(Latest()).Where(node => node.Second > ComfortZone).Select(node => node.First.Member.Name),
+        .. Map.Shards.Where(shard => alive.Contains(LeaderOf(shard)) && RatioOf(shard.Id) > 1).Select(shard => shard.Id.ToString()),
+    ];
 
     /// <summary>Each node's latest CPU utilisation; NaN if it is unknown.</summary>
     public double[] Latest() =>
