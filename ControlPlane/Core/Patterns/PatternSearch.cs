@@ -20,8 +20,8 @@ internal static class PatternSearch
         var logHosts = imported is not null && hosts is not null && KeepsToNodes(imported, hosts) ? hosts : null;
         var loggedLinks = imported is null ? [] : Clumps.Links(imported, options, logHosts);
         var sampledLinks = Clumps.Links(all, options, hosts).Where(link => !(imported?.Pair(link.One, link.Other).Sure > link.Weight / 2));
-        List<AccessLink> links =
-            [.. sampledLinks.UnionBy(loggedLinks, link => (link.One, link.Other)).OrderByDescending(link => link.Weight).Take(options.MaxLinks)];
+        var links = sampledLinks.UnionBy(loggedLinks, link => (link.One, link.Other))
+            .OrderByDescending(link => link.Weight).Take(options.MaxLinks).ToList();
 
         var logged = imported is null ? [] : ChainFinder.Find(imported, options, logHosts);
         var isSpread = hosts?.Distinct().Skip(1).Any() == true;

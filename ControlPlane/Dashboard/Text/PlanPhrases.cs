@@ -28,7 +28,8 @@ internal static class PlanPhrases
 
     /// <summary>Null unless the plan is overdue.</summary>
     public static string? Overdue(PlanSummary plan, DisplayZone zone, DateTimeOffset now) => !plan.Overdue ? null
-        : $"Overdue: the overload {(plan.UsefulUntil > plan.MadeAt ? "was predicted for" : "had begun by")} {zone.When(plan.UsefulUntil, now)}."
+        : $"Overdue: the overload {(plan.UsefulUntil > plan.MadeAt ? "was predicted for" : "had begun by")} "
+            + $"{zone.When(plan.UsefulUntil, now)}."
             + (plan.ReassessedAt is { } at ? $" The time over the limit was recomputed at {zone.When(at, now)}." : "");
 
     /// <summary>Why a plan would not run when chosen, or not in time; null if it would.</summary>

@@ -3,7 +3,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
-/// <summary>Bounds how long an action waits for a busy target. A plan that waited for ever would keep others from relieving its source.</summary>
+/// <summary>Bounds how long an action waits for a busy target. A waiting plan keeps others from relieving its source.</summary>
 internal sealed class Postponements
 {
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(5);

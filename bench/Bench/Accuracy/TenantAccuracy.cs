@@ -18,7 +18,8 @@ internal static class TenantAccuracy
         var rows = series.AsParallel().AsOrdered().Select(one => (one.Entry.Set, Losses: LossesOf(one, options))).ToList()
             .GroupBy(row => row.Set, row => row.Losses).ToList();
         var spans = string.Concat(Spans.Select(span => $"{span.Name,11}"));
-        Console.WriteLine($"\n{"",-30}{"error / the last day's median's",33}{"pinball / its 90th percentile's",33}\n{"",-30}{spans}{spans}");
+        Console.WriteLine($"\n{"",-30}{"error / the last day's median's",33}{"pinball / its 90th percentile's",33}");
+        Console.WriteLine($"{"",-30}{spans}{spans}");
         var ratios = rows.ConvertAll(set => Enumerable.Range(0, 2 * Spans.Length)
             .Select(cell => set.Sum(losses => losses[cell].Ours) / set.Sum(losses => losses[cell].Baseline)).ToList());
         foreach (var (set, cells) in rows.Zip(ratios))
@@ -40,7 +41,8 @@ internal static class TenantAccuracy
         var (day, hour, losses) = (86_400 / step, 3600 / step, new (double Ours, double Baseline)[2 * Spans.Length]);
         void Add(int cell, double ours, double baseline) => losses[cell] = (losses[cell].Ours + ours, losses[cell].Baseline + baseline);
 
-        var (core, state) = (new StreamCore(options), new SeriesState(Cadence.Of(step, day)) { First = series.Begin.ToUnixTimeSeconds() / step });
+        var core = new StreamCore(options);
+        var state = new SeriesState(Cadence.Of(step, day)) { First = series.Begin.ToUnixTimeSeconds() / step };
         Array.ForEach(values[..(KnownDays * day)], value => SeriesIntake.Push(state, value));
         core.Fit(state);
         for (var origin = KnownDays * day; origin + day <= values.Length; origin += HoursApart * hour)

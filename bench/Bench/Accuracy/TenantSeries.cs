@@ -13,8 +13,8 @@ internal static class TenantSeries
     private const double LeastShare = 0.001;
 
     /// <summary>A series' set is the name of its trace, and "tenants" or "servers". Empty if the folder is missing.</summary>
-    public static List<PublicSeries> Read(DirectoryInfo folder) =>
-        [.. (folder.Exists ? folder.GetFiles("*.csv*") : []).OrderBy(file => file.Name).SelectMany(file => Of(TenantTrace.Read(file.FullName)))];
+    public static List<PublicSeries> Read(DirectoryInfo folder) => !folder.Exists ? []
+        : [.. folder.GetFiles("*.csv*").OrderBy(file => file.Name).SelectMany(file => Of(TenantTrace.Read(file.FullName)))];
 
     private static IEnumerable<PublicSeries> Of(TenantTrace trace)
     {
@@ -23,7 +23,8 @@ internal static class TenantSeries
             Array.ConvertAll(trace.Requests, step => tenants.Sum(tenant => step[tenant])));
 
         var (all, total) = (Enumerable.Range(0, trace.Tenants.Length).ToList(), trace.Requests.Sum(step => step.Sum()));
-        var tenants = all.Select(tenant => Sum("tenants", trace.Tenants[tenant], [tenant])).Where(one => one.Values.Sum() >= LeastShare * total);
+        var tenants = all.Select(tenant => Sum("tenants", trace.Tenants[tenant], [tenant]))
+            .Where(one => one.Values.Sum() >= LeastShare * total);
         var servers =
             from salt in Enumerable.Range(0, Salts)
             from server in all.GroupBy(tenant => XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(trace.Tenants[tenant]), salt) % Servers)

@@ -76,7 +76,9 @@ internal sealed class WeekForecasts(WeekCase week, string path) : IDisposable
         frame.Models.ToList().ForEach(writer.Write);
         writer.Write(MemoryMarshal.AsBytes<float>([.. frame.Errors, .. result.Coverage, .. result.Usual]));
         IReadOnlyList<float[]>[] loads =
-            [frame.Mean, frame.Q10, frame.Q50, frame.Q90, frame.Q05, frame.Q25, frame.Q75, frame.Q95, risk.Sd, risk.Loadings[0], result.Path];
+        [
+            frame.Mean, frame.Q10, frame.Q50, frame.Q90, frame.Q05, frame.Q25, frame.Q75, frame.Q95, risk.Sd, risk.Loadings[0], result.Path,
+        ];
         foreach (var columns in loads)
         {
             writer.Write(columns.Count);

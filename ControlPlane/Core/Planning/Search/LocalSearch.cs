@@ -35,8 +35,8 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
     public bool IsFull => Current.Changes.Count >= options.MaxMoves;
 
     /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
-    public bool MayMove(int segment) =>
-        options.MaxBytes > 0 && Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
+    public bool MayMove(int segment) => options.MaxBytes > 0
+        && Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
 
     /// <summary>The <see cref="PlanClumps.Parts"/> of a segment's co-access group that are on its shard and may move.</summary>
     public IReadOnlyList<int[]> PartsAround(int segment) =>

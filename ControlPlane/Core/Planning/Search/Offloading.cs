@@ -171,7 +171,8 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
         for (var moves = 0; moves < LongestChain && !search.IsSpent && Current.Price < mostPrice; moves++)
         {
             var worst = search.Model.SubjectsOf(shard).Where(subject => subject.IsLimited).MaxBy(Added);
-            if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true) || !TryMove(worst, null, ChainTargets + 1))
+            if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true)
+                || !TryMove(worst, null, ChainTargets + 1))
             {
                 return;
             }

@@ -119,7 +119,7 @@ internal sealed class Valuation
         return worth;
     }
 
-    /// <summary>What moves would save on their target if it passed all of its other load on. It is negative if they overload it alone.</summary>
+    /// <summary>What moves would save on a target that passed all its other load on; negative if they alone overload it.</summary>
     public double SavedOnEmptiedTarget(Change[] moves) =>
         Placement.Model.SubjectsOf(moves[0].To).Where(subject => subject.IsLimited).Select(ExposureOf).Sum(exposure =>
         {
