@@ -60,8 +60,14 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
     }
 
     /// <summary>Adds what an import saw.</summary>
-    public void Add(AccessSketch other)
+    /// <param name="other">Null for an import that began before <see cref="Begin"/>.</param>
+    public void Add(AccessSketch? other)
     {
+        if (other is null)
+        {
+            return;
+        }
+
         lock (gate)
         {
             sketch?.Merge(other);

@@ -120,7 +120,7 @@ internal sealed partial class ImportQueue(
             if (isHistory)
             {
                 // Before anybody is told that it is done: whoever asks for a forecast then is to get one of this log.
-                patterns.Add(task.Patterns!);
+                patterns.Add(task.Patterns);
                 await history.NoteSourcesAsync(CancellationToken.None);
             }
 
