@@ -60,7 +60,7 @@ internal static class RecordCeiling
         var excess = before > 0 ? Math.Max(0, Highest(state, state.Length, hour) - before) : 0;
         var lastHour = state.Values[Math.Max(0, state.Length - hour)..state.Length];
         var held = Ranks.Select(lastHour, lastHour.Length / 2);
-        return before < FairShare * state.Largest ? excess : Math.Max(excess, state.Largest * Math.Min(1, (Margin * held / before) - 1));
+        return before <= FairShare * state.Largest ? excess : Math.Max(excess, state.Largest * Math.Min(1, (Margin * held / before) - 1));
     }
 
     // A gap is stored as a negative value, so it counts as no load.

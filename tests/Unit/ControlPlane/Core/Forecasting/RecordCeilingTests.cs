@@ -43,6 +43,9 @@ public sealed class RecordCeilingTests
         Assert.InRange(Forecast(values).Point.Max() / values.Max(), 1.02, 1.15);
     }
 
+    [Fact]
+    public void An_idle_series_is_forecast_as_idle() => Assert.All(Forecast(new float[3 * Day]).Point, load => Assert.Equal(0, load));
+
     private static ForecastPath Forecast(float[] values)
     {
         var (core, state) = (new StreamCore(new StreamOptions()), new SeriesState(Cadence.Of(300, Day)));
