@@ -73,7 +73,7 @@ internal sealed class PatternTrial(int seed)
     // The second key of a chain that crosses nodes is on another node than the rest. Returns the keys of the first one's node too.
     private async Task<(string[] Names, int[] OnFirstNode)> NamesAsync(string address)
     {
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(address);
+        await using var redis = await ConnectionMultiplexer.ConnectAsync($"{address},allowAdmin=true");
         var cluster = (await redis.GetServer(address).ClusterNodesAsync())!;
         var (home, names) = (cluster.GetBySlot(0)!.NodeId, Enumerable.Range(0, traffic.Keys).Select(key => $"tenant:{key}").ToList());
         int[] onFirstNode = [.. traffic.Chain.Where(key => isOnOneNode || key != traffic.Chain[1])];
