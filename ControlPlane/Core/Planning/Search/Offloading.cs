@@ -80,13 +80,13 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
     private bool TryMove(Subject source) => TryMove(source, TargetCeilings.For(source, Current));
 
-    private bool TryMove(Subject source, Objective? ceilings, int targetsPerUnit = TargetsPerUnit)
+    private bool TryMove(Subject source, Objective? ceilings)
     {
         var (targets, best) = (TargetsFor(source), default(Candidate));
         foreach (var (moves, relief) in candidates.Of(Current, source, targets))
         {
             // No target improves on the mere removal.
-            foreach (var placed in Placements(moves, targets, targetsPerUnit).Where(placed => Beats(best, placed, relief, out _)))
+            foreach (var placed in Placements(moves, targets, TargetsPerUnit).Where(placed => Beats(best, placed, relief, out _)))
             {
                 best = Better(best, placed, search.Try(Current, placed), ceilings);
             }
@@ -136,14 +136,17 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     private bool TryChain(Subject source)
     {
         var (before, targets) = (Current, TargetsFor(source));
-        var (best, most) = (before, LeastChainShare * before.Relievable(NodeOf(source)));
 
-        // A chain that only shifts an overload gains little more than noise, so only a requested plan may do that.
-        var ceilings =
-            search.Model.Input.Episodes is null ? TargetCeilings.For(source, before) : Objective.ForOverload(steps, search.Options);
+        // A chain that only shifts an overload gains little more than noise, unless its source is full or a person asks for it.
+        var node = NodeOf(source);
+        var isDire = before.IsFull(node) || search.Current.Peak(node, steps) > (1 + PlanLimits.Far) * node.Capacity;
+        var ceilings = isDire || search.Model.Input.Episodes is null
+            ? TargetCeilings.For(source, before) : Objective.ForOverload(steps, search.Options);
+        var (best, most) = (before, isDire ? 0 : LeastChainShare * before.Relievable(node));
         var heaviest = candidates.Of(before, source, targets).OrderByDescending(unit => unit.Relief.Saved).Take(ChainBreadth);
         var starts = heaviest.SelectMany(unit => Placements(unit.Moves, targets, ChainBreadth)
-            .OrderByDescending(moves => search.Try(before, moves).Rank).Take(ChainTargets).Select(moves => (moves, unit.Relief.Saved)));
+            .OrderByDescending(moves => search.Try(before, moves).Rank).Take(isDire ? ChainBreadth : ChainTargets)
+            .Select(moves => (moves, unit.Relief.Saved)));
         foreach (var (moves, relief) in starts.ToList())
         {
             // The most that the chain could save bounds its price.
@@ -172,7 +175,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
         {
             var worst = search.Model.SubjectsOf(shard).Where(subject => subject.IsLimited).MaxBy(Added);
             if (worst is null || Added(worst) <= 0 || !search.Model.MayOffload(worst, isPassingOn: true)
-                || !TryMove(worst, null, ChainTargets + 1))
+                || !TryMove(worst, ceilings: null))
             {
                 return;
             }
