@@ -29,7 +29,8 @@ internal static class TenantAccuracy
 
         Console.WriteLine(
             $"RESULT tenants error={ratios.SelectMany(cells => cells[..Spans.Length]).GeometricMean():0.000} "
-            + $"pinball={ratios.SelectMany(cells => cells[Spans.Length..]).GeometricMean():0.000} worst={ratios.Max(Enumerable.Max):0.000}");
+            + $"pinball={ratios.SelectMany(cells => cells[Spans.Length..]).GeometricMean():0.000} "
+            + $"worst={ratios.Max(Enumerable.Max):0.000}");
     }
 
     // The absolute error in each span, and then the pinball loss.
