@@ -15,6 +15,9 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     /// <summary>A chain is found where all targets are nearly full, and leaves them fuller. So it has to save twice its price.</summary>
     private const int ChainSurcharge = 2;
 
+    /// <summary>Chains get one part in this many of the search's budget. Where nothing fits, they would use all of it.</summary>
+    private const int ChainBudgetParts = 10;
+
     /// <summary>The share of its node's harm that a chain has to save.</summary>
     private const double LeastChainShare = 0.1;
 
@@ -24,6 +27,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     private readonly MoveCandidates candidates = new(search);
     private readonly int steps = start.Placement.Model.Field.StepCount;
     private Valuation current = start;
+    private int chainBudget = search.Options.MaxEvaluations / ChainBudgetParts;
 
     private Valuation Current
     {
@@ -45,7 +49,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
         }
 
         // Headroom comes last, so that it takes no room which an overloaded source needs.
-        Repeat(hot, source => Current.IsOverloaded(source) && (TryMove(source) || TryChain(source)));
+        Repeat(hot, source => Current.IsOverloaded(source) && (TryMove(source) || (chainBudget > 0 && TryChain(source))));
         Repeat(hot, TryMove);
 
         // A target that now exceeds its own limit passes load on, within the limits of the others.
@@ -139,16 +143,18 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
         // A chain that only shifts an overload gains little more than noise, unless its source is full or a person asks for it.
         var node = NodeOf(source);
-        var isDire = before.IsFull(node) || search.Current.Peak(node, steps) > (1 + PlanLimits.Far) * node.Capacity;
-        var ceilings = isDire || search.Model.Input.Episodes is null
+        var isFull = before.IsFull(node) || (node.Capacity > 0 && search.Current.Peak(node, steps) > (1 + PlanLimits.Far) * node.Capacity);
+        var ceilings = isFull || search.Model.Input.Episodes is null
             ? TargetCeilings.For(source, before) : Objective.ForOverload(steps, search.Options);
-        var (best, most) = (before, isDire ? 0 : LeastChainShare * before.Relievable(node));
-        var heaviest = candidates.Of(before, source, targets).OrderByDescending(unit => unit.Relief.Saved).Take(ChainBreadth);
-        var starts = heaviest.SelectMany(unit => Placements(unit.Moves, targets, ChainBreadth)
-            .OrderByDescending(moves => search.Try(before, moves).Rank).Take(isDire ? ChainBreadth : ChainTargets)
-            .Select(moves => (moves, unit.Relief.Saved)));
-        foreach (var (moves, relief) in starts.ToList())
+        var (best, most) = (before, isFull ? 0 : LeastChainShare * before.Relievable(node));
+        var budgetEnd = search.Evaluations + chainBudget;
+        foreach (var (moves, relief) in ChainStarts(source, targets, isFull ? ChainBreadth : ChainTargets))
         {
+            if (search.Evaluations >= budgetEnd)
+            {
+                break;
+            }
+
             // The most that the chain could save bounds its price.
             var mostPrice = before.Price + ((relief + before.SavedOnEmptiedTarget(moves) - most) / ChainSurcharge);
             Current = before.With(moves);
@@ -162,9 +168,21 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
             }
         }
 
+        // Only failures are charged, so that a cluster with many overloads can have many chains.
+        chainBudget = best == before ? budgetEnd - search.Evaluations : chainBudget;
         Current = best;
         return best != before;
     }
+
+    // Each unit's best target comes first, in case the budget ends.
+    private List<(Change[] Moves, double Relief)> ChainStarts(Subject source, int[] targets, int targetsPerUnit) =>
+    [
+        .. from unit in candidates.Of(Current, source, targets).OrderByDescending(unit => unit.Relief.Saved).Take(ChainBreadth)
+           let placements = Placements(unit.Moves, targets, ChainBreadth).OrderByDescending(moves => search.Try(Current, moves).Rank)
+           from placed in placements.Take(targetsPerUnit).Index()
+           orderby placed.Index
+           select (placed.Item, unit.Relief.Saved),
+    ];
 
     // Offloads a shard and its nodes for as long as they are worse off than before.
     private void PassOn(int shard, Valuation before, double mostPrice)

@@ -65,7 +65,8 @@ internal static class ControlStep
             return result;
         }
 
-        var lasting = Planner.Run(input with { Episodes = null }, options);
+        // This search only chooses the words, so it gets a small budget.
+        var lasting = Planner.Run(input with { Episodes = null }, options with { MaxEvaluations = options.MaxEvaluations / 4 });
         return lasting.Plan is null ? lasting : result with { NoPlan = NoPlan.Unpaid };
     }
 
