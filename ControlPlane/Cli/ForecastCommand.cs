@@ -27,7 +27,7 @@ internal static class ForecastCommand
         var input = new Option<string>("--input") { Description = "CSV with series_id,timestamp,value or with one column per series, or Prometheus's query_range JSON; plain, gzip or zstd", Required = true };
         var horizon = new Option<int>("--horizon") { Description = $"Steps to forecast, 1..{MostHorizon}", Required = true };
         var output = new Option<string>("--output") { Description = "CSV to write: series_id,step,forecast,q05,q10,q25,q50,q75,q90,q95", Required = true };
-        var model = new Option<string>("--model") { Description = $"auto (the ensemble) or one model: {string.Join(", ", Experts.Switches)}", DefaultValueFactory = _ => Experts.Auto };
+        var model = new Option<string>("--model") { Description = $"auto (the ensemble) or one model: {string.Join(", ", Experts.Choices)}", DefaultValueFactory = _ => Experts.Auto };
         var events = new Option<string?>("--events") { Description = "Known events: iCalendar, or CSV with name,series,rule,minutes,factor,zone. Rules: " + EventRule.Forms + "; factor: a number or learn" };
         var zone = new Option<string>("--zone") { Description = "IANA time zone of the daily and weekly patterns", DefaultValueFactory = _ => "UTC" };
         var inputZone = new Option<string?>("--input-zone") { Description = "IANA time zone of times that have no offset. Default: --zone" };
@@ -61,7 +61,7 @@ internal static class ForecastCommand
         var forced = Experts.NumberOf(model);
         if (forced is null && model != Experts.Auto)
         {
-            throw new StartupException($"--model {model} is unknown; use {Experts.Auto}, {string.Join(", ", Experts.Switches)}.");
+            throw new StartupException($"--model {model} is unknown; use {Experts.Auto}, {string.Join(", ", Experts.Choices)}.");
         }
 
         if (horizon is < 1 or > MostHorizon)

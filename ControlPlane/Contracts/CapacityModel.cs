@@ -96,6 +96,9 @@ internal sealed record CapacityReport(
     /// <summary>ShardConsole does not place this cluster's slots, so the summary and the advice follow primariesEvenSplit.</summary>
     public bool SplitByCount { get; init; }
 
+    /// <summary>Only the safety margin, or a peak that may not come, needs more primaries than there are.</summary>
+    public bool IsRisk { get; init; }
+
     /// <summary>The keys that are too hot for a primary at any size; null if there are none.</summary>
     public string? HotTenant { get; init; }
 

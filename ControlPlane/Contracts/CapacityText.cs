@@ -33,7 +33,8 @@ internal static class CapacityText
         var hot = !report.Needed.Any(hour => hour.LimitedBy == CapacityLimit.HotSlot) ? ""
             : $" One slot is too hot for any {report.Nouns.Primary}, and more {report.Nouns.Primaries} do not relieve it. "
                 + (report.HotTenant is { } tenant ? $"The cause is {tenant}." : "Open a MONITOR window to name its tenant.");
-        return $"The cluster has {report.Nouns.Size(report.Present)} and needs {most} {when}, limited by {Of(peak.LimitedBy)}."
+        var needs = report.IsRisk ? ", enough for its likely load, but may need" : " and needs";
+        return $"The cluster has {report.Nouns.Size(report.Present)}{needs} {most} {when}, limited by {Of(peak.LimitedBy)}."
             + placed + trough + hot;
     }
 

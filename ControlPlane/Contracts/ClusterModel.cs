@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -84,11 +85,17 @@ internal sealed record ClusterSummary(
 }
 
 /// <summary>A node's utilisation of one resource, as ratios of its capacity; NaN if unknown.</summary>
-/// <param name="Peak">The maximum from now to the end of the planning horizon; NaN without a forecast.</param>
+/// <param name="Peak">The likely maximum from now to the end of the planning horizon; NaN without a forecast.</param>
 internal sealed record DimensionUse(string Name, double Now, double Peak, DateTimeOffset? PeakAt, double PeakAfterPlan, double ComfortZone)
 {
     /// <summary>The peak of each step of the planning horizon, at the times in the node's cpuStarts; empty without a forecast.</summary>
     public IReadOnlyList<double> PerStep { get; init; } = [];
+
+    /// <summary>The range of the CPU's peak. Its high end is the load score that plans allow for. Null without a forecast.</summary>
+    public PeakRange? Range { get; init; }
+
+    /// <summary>When the CPU may leave its comfort zone, if that is possible but not likely; otherwise null.</summary>
+    public DateTimeOffset? RiskAt { get; init; }
 
     /// <summary>When memory is predicted to be full at its current growth; null if not within the horizon, and for other resources.</summary>
     public DateTimeOffset? FullAt { get; init; }
@@ -100,7 +107,7 @@ internal sealed record DimensionUse(string Name, double Now, double Peak, DateTi
 /// <summary>A node.</summary>
 /// <param name="Use">Current resource usage; all 0 while the node does not report.</param>
 /// <param name="Dimensions">cpu, memory, disk, network, in this order.</param>
-/// <param name="CpuPeaks">Predicted CPU of its leaders and followers at the planning quantile, in millicores, per step of the planning horizon; empty without a forecast.</param>
+/// <param name="CpuPeaks">Likely CPU of its leaders and followers, in millicores, per step of the planning horizon; empty without a forecast.</param>
 internal sealed record NodeRow(
     NodeId Id, string Name, string Zone, NodeHealth State, NodeCapacity Capacity, NodeUse Use, IReadOnlyList<DimensionUse> Dimensions,
     IReadOnlyList<ShardId> Leads, IReadOnlyList<ShardId> Follows, string Version, long ConnectedClients, IReadOnlyList<double> CpuPeaks,
@@ -139,15 +146,21 @@ internal sealed record NodeRow(
 /// <summary>A shard. Load scores are in millicores.</summary>
 /// <param name="Leader">The current leader; empty without one.</param>
 /// <param name="Now">Measured load score of the last minute.</param>
-/// <param name="Peak">Predicted load score (maximum over the steps), NaN without forecast.</param>
+/// <param name="Peak">The likely peak; NaN without a forecast.</param>
 /// <param name="Threshold">The sharding threshold, in millicores.</param>
-/// <param name="CrossesAt">When the score is first predicted to exceed the threshold; null if it never is.</param>
+/// <param name="CrossesAt">When the load is first predicted to exceed the threshold; null if that is not likely.</param>
 internal sealed record ShardRow(
     ShardId Id, NodeId Leader, NodeId PreferredLeader, IReadOnlyList<NodeId> Replicas, int Segments, long Keys, long DataBytes,
     double OpsPerSecond, double Now, double Peak, DateTimeOffset? PeakAt, double Threshold, DateTimeOffset? CrossesAt)
 {
     /// <summary>When that overload ends, or the end of the horizon; null without one. The highest peak may come later.</summary>
     public DateTimeOffset? OverUntil { get; init; }
+
+    /// <summary>The range of the peak. Its high end is the load score that plans allow for. Null without a forecast.</summary>
+    public PeakRange? Range { get; init; }
+
+    /// <summary>When the load may exceed the threshold, if that is possible but not likely; otherwise null.</summary>
+    public DateTimeOffset? RiskAt { get; init; }
 
     /// <summary>The predicted peak with the latest pending or running plan; NaN without one.</summary>
     public double PeakAfterPlan { get; init; } = double.NaN;
@@ -254,6 +267,9 @@ internal sealed record SegmentDetail(
 {
     /// <summary>Its slots, as in CLUSTER NODES: "16-31 40". There may be gaps between the first and the last slot.</summary>
     public string Slots { get; init; } = "";
+
+    /// <summary>Its likely peak; null without a forecast.</summary>
+    internal SegmentScore? Likely { get; init; }
 }
 
 /// <summary>A key seen often in the sampled query log. Share is of the segment's samples, 0..1.</summary>

@@ -41,18 +41,33 @@ internal static class FindingText
             ? $"slot {slot.Slot}{(slot.Name is null ? "" : $" ({slot.Name})")}" : terms.Segment(segment);
     }
 
-    /// <summary>"is predicted to reach 83 % of its CPU at 09:00 (comfort zone 70 %)", without the plan.</summary>
+    /// <summary>"is predicted to reach 83 % of its CPU at 09:00 (range 76 % to 90 %, comfort zone 70 %)", without the plan.</summary>
     public static string Reaches(PlanFinding finding, DateTimeOffset now, ClusterTerms terms)
     {
         var (load, limit) = (Load(finding, finding.Before, terms), Value(finding, finding.Limit, terms));
+        var note = finding.SubjectKind == SubjectKind.Node ? $"comfort zone {limit}"
+            : terms.HasCapacity ? $"{terms.Limit} {limit}" : $"threshold {Words.Number(finding.Limit)}";
+        if (finding.Basis == FindingBasis.Measured && finding.PeakAt <= now)
+        {
+            return finding.Measured is { } measured && Math.Abs(measured - finding.Before) >= PlanLimits.Margin
+                ? $"is at {Words.Percent(measured)}, and needs an estimated {load} ({note})" : $"is at {load} ({note})";
+        }
+
+        var at = Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now);
+        if (finding.Kind == FindingKind.Risk)
+        {
+            var likely = finding.Likely is { } peak ? $"likely peak {Value(finding, peak, terms)}, " : "";
+            return $"may reach {load} at {at} ({likely}{note})";
+        }
+
         var already = finding.Measured >= PlanLimits.Full ? $"is at {Words.Percent(finding.Measured.Value)}, and " : "";
-        var peak = finding.Basis == FindingBasis.Measured && finding.PeakAt <= now
-            ? finding.Measured is { } measured && Math.Abs(measured - finding.Before) >= PlanLimits.Margin
-                ? $"is at {Words.Percent(measured)}, and needs an estimated {load}" : $"is at {load}"
-            : $"{already}is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
-        return finding.SubjectKind == SubjectKind.Node ? $"{peak} (comfort zone {limit})"
-            : terms.HasCapacity ? $"{peak} ({terms.Limit} {limit})" : $"{peak} (threshold {Words.Number(finding.Limit)})";
+        var range = Of(finding.Range, value => Value(finding, value, terms)) is { } span ? $"range {span}, " : "";
+        return $"{already}is predicted to reach {load} at {at} ({range}{note})";
     }
+
+    /// <summary>"76 % to 90 %"; null without a range, or if its ends look the same.</summary>
+    public static string? Of(PeakRange? range, Func<double, string> show) =>
+        range is null || show(range.Low) == show(range.High) ? null : $"{show(range.Low)} to {show(range.High)}";
 
     /// <summary>"83 %", "137 millicores".</summary>
     public static string Value(PlanFinding finding, double value, ClusterTerms terms) => finding.SubjectKind switch

@@ -70,6 +70,7 @@ internal static class PlanText
         {
             FindingKind.Imbalance => "the busiest node",
             FindingKind.SplitGroups => "the cross-shard accesses",
+            FindingKind.Risk => subject == "it" ? "that bound" : $"the upper bound of {subject}",
             FindingKind.PastOverload => subject == "it" ? "that peak" : $"the past peak of {subject}",
             _ when main.FullAt is not null => $"the peak memory use of {main.Subject}",
             _ => subject,
@@ -117,6 +118,11 @@ internal static class PlanText
         }
 
         var problem = FindingText.Problem(main, now, terms);
+        if (main.Kind == FindingKind.Risk)
+        {
+            return (calm, $"{problem} No plan pays for that risk.");
+        }
+
         if (result.NoPlan == NoPlan.Unlikely)
         {
             return main.Basis == FindingBasis.Measured

@@ -13,9 +13,10 @@ internal sealed record UnrelievedOverload(string Subject, string Reason, bool Is
     // A load that is barely above its limit is left alone on purpose.
     public static UnrelievedOverload? Of(PlanningResult result, ClusterTerms terms) =>
         result is { Plan: null, NoPlan: NoPlan.NoMoveHelps or NoPlan.BenefitTooSmall or NoPlan.Unpaid, Findings: [var main, ..] }
-        && main.Before > (1 + PlanLimits.Far) * main.Limit
+        && main.Kind != FindingKind.Risk && main.Before > (1 + PlanLimits.Far) * main.Limit
             ? new(
                 FindingText.Subject(main, terms), result.Reason,
-                result.Findings.Any(f => f is { Kind: FindingKind.Saturation } or { SubjectKind: SubjectKind.Node, Before: >= 1 }))
+                result.Findings.Any(f => f is { Kind: FindingKind.Saturation }
+                    or { SubjectKind: SubjectKind.Node, Kind: not FindingKind.Risk, Before: >= 1 }))
             : null;
 }

@@ -38,6 +38,7 @@ internal static class FleetRegistration
         services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
             .AddSingleton<IntakeWriter>().AddHostedService(provider => provider.GetRequiredService<IntakeWriter>());
         services.AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>().AddSingleton<EpisodeStore>();
+        services.AddSingleton<IOverloadRecord>(provider => provider.GetRequiredService<EpisodeStore>());
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {

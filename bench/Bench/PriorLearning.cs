@@ -6,7 +6,7 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 namespace ShardConsole.Bench;
 
 /// <summary>
-/// Learns the regressions' prior over many series: the sum of every series' normal equations (each series of the same weight), solved once per transform, step length
+/// Learns the regression's prior over many series: the sum of every series' normal equations (each series of the same weight), solved once per step length
 /// and horizon. Takes only what lies before a series' first origin (origins.csv), so that what is scored is never learnt from. Writes PriorTable.cs.
 /// </summary>
 internal static class PriorLearning
@@ -19,7 +19,7 @@ internal static class PriorLearning
     {
         var data = Given.Data("Folder of the series");
         var output = new Option<string>("--out") { Description = "The file that is written, ControlPlane/Core/Forecasting/Streaming/PriorTable.cs", Required = true };
-        var command = new Command("learn-prior", "Learns the regressions' prior anew.") { data, output };
+        var command = new Command("learn-prior", "Learns the regression's prior anew.") { data, output };
         command.SetAction(given => Run(given.GetValue(data)!.FullName, given.GetValue(output)!));
         return command;
     }
@@ -55,8 +55,8 @@ internal static class PriorLearning
         var cadence = Cadence.Of(86400 / day, day == 24 ? 2 * day : day);
         var grid = cadence.Grid.Length;
         const int n = Features.Count;
-        var gram = new double[SeriesState.Transforms * grid * SeriesState.Packed];
-        var cross = new double[SeriesState.Transforms * grid * n];
+        var gram = new double[grid * SeriesState.Packed];
+        var cross = new double[grid * n];
         var states = windows.AsParallel().AsOrdered().Select(values =>
         {
             var state = new SeriesState(cadence);
@@ -70,7 +70,7 @@ internal static class PriorLearning
         }).ToList();
         foreach (var (a, b) in states)
         {
-            for (var k = 0; k < SeriesState.Transforms * grid; k++)
+            for (var k = 0; k < grid; k++)
             {
                 // The constant's square counts the rows.
                 double rows = a[((k + 1) * SeriesState.Packed) - 1];
@@ -88,15 +88,15 @@ internal static class PriorLearning
 
         var prior = new double[n];
         var beta = new double[n];
-        for (var k = 0; k < SeriesState.Transforms * grid; k++)
+        for (var k = 0; k < grid; k++)
         {
-            var (transform, h) = (k / grid, cadence.Grid[k % grid]);
-            Prior.At(cadence, transform, h, prior);
+            var h = cadence.Grid[k];
+            Prior.At(cadence, h, prior);
             var a = Array.ConvertAll(gram[(k * SeriesState.Packed)..((k + 1) * SeriesState.Packed)], v => (float)v);
             var b = Array.ConvertAll(cross[(k * n)..((k + 1) * n)], v => (float)v);
             if (Ridge.Solve(a, b, Shrinkage * Ridge.Trace(a, n) / n, prior, beta))
             {
-                lines.Add($"        ({transform}, {day}, {h}, [{string.Join(", ", beta.Select(v => v.ToString("0.####", CultureInfo.InvariantCulture) + "f"))}]),");
+                lines.Add($"        ({day}, {h}, [{string.Join(", ", beta.Select(v => v.ToString("0.####", CultureInfo.InvariantCulture) + "f"))}]),");
             }
         }
     }
@@ -124,8 +124,8 @@ internal static class PriorLearning
         /// <summary>Learnt constants; written by bench/run learn-prior, not by hand.</summary>
         internal static class PriorTable
         {
-            /// <summary>Transform (0 logarithm, 1 linear), steps a day, horizon, coefficients of the features in their order. Horizons ascend.</summary>
-            public static readonly (int Transform, int Day, int Horizon, float[] Beta)[] Rows =
+            /// <summary>Steps a day, horizon, coefficients of the features in their order. Horizons ascend.</summary>
+            public static readonly (int Day, int Horizon, float[] Beta)[] Rows =
             [
         {{string.Join('\n', lines)}}
             ];

@@ -45,7 +45,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton(time ?? TimeProvider.System);
         Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster);
         Services.AddSingleton<IPlanDesk>(Desks).AddSingleton<IPlanBench>(Desks).AddSingleton<ICourseDesk>(Desks).AddSingleton<IRolloutDesk>(Desks).AddSingleton<IImportDesk>(Desks).AddSingleton<IWhatIfDesk>(WhatIf).AddSingleton<IBacktestDesk>(Backtests).AddSingleton<IQualityReader>(Quality);
-        Services.AddSingleton<IPromises>(Desks);
+        Services.AddSingleton<IPromises>(Desks).AddSingleton<IOverloadRecord>(Desks);
         Services.AddSingleton<FakeTimelines>().AddSingleton<IPlanTimelines>(p => p.GetRequiredService<FakeTimelines>());
         Services.AddSingleton<IHorizonQueries>(Horizons).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<ISettingsDesk>(Settings);
         Services.AddSingleton<IDbContextFactory<ControlPlaneDb>>(database);

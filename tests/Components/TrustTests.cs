@@ -229,13 +229,13 @@ public sealed class TrustTests : ConsoleContext
         Assert.DoesNotContain("Forced", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
 
         await Settings.SaveAsync(Settings.Values with { ForecastModel = "theta" }, null, "ops-1", "", CancellationToken.None);
-        Assert.Equal("Forced: Theta", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
+        Assert.Equal("Forced: Damped Holt-Winters", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
 
         var page = RenderAs<QualityPage>("administrator");
         await page.FindAll(".toolbar button").Single(b => b.TextContent.Contains("reset to auto", StringComparison.Ordinal)).ClickAsync(new());
         Assert.Equal("auto", Settings.Values.ForecastModel);
-        await page.FindAll("[role=menuitemradio], [role=menuitem]").Single(i => i.TextContent.Trim() == "Theta").ClickAsync(new());
-        Assert.Equal("theta", Settings.Values.ForecastModel);
+        await page.FindAll("[role=menuitemradio], [role=menuitem]").Single(i => i.TextContent.Trim() == "Damped Holt-Winters").ClickAsync(new());
+        Assert.Equal("holt-winters", Settings.Values.ForecastModel);
     }
 
     [Fact]

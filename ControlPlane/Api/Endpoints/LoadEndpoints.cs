@@ -39,6 +39,7 @@ internal static class LoadEndpoints
                 + "firstSegment; default: all. The Link header points to the next page.")
             .Produces<QualityReport>().ProducesValidationProblem();
         HorizonEndpoints.Map(api);
+        OverloadRecordEndpoints.Map(api);
         BacktestEndpoints.Map(api);
         UnusualEndpoints.Map(api);
         api.MapPost("/forecasts", RunAsync).RequireAuthorization(Roles.Operator).WithTags("forecasts").WithName("RunForecast")

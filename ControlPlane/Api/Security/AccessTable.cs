@@ -25,6 +25,7 @@ internal static class AccessTable
         .. Of(Anybody, "POST /setup", "POST /session", "DELETE /session", "POST /password-reset"),
         .. Of(
             Roles.Viewer, "GET /cluster", "GET /overview", "GET /map", "GET /nodes", "GET /shards", "GET /segments", "GET /segments/{id}", "GET /segments/{id}/score", "GET /search", "GET /load", "GET /forecasts", "GET /forecasts/quality", "GET /forecasts/horizons",
+            "GET /forecasts/overloads",
             "GET /forecasts/unusual", "GET /nodes/{name}", "GET /nodes/{name}/causes", "GET /shards/{id}", "GET /map/history", "GET /map/changes",
             "GET /incidents", "GET /incidents/{id}", "GET /timeline", "GET /silences",
             "GET /heatmap", "GET /plans", "GET /plans/{id}", "GET /plans/{id}/courses", "GET /migrations", "GET /migrations/rates", "GET /migrations/{id}", "GET /limits", "GET /halt", "GET /policies", "GET /policies/{name}",

@@ -7,7 +7,8 @@ namespace ShardConsole.ControlPlane.Core.Capacity;
 internal static class Sizing
 {
     public static PlanningResult AddTo(PlanningResult result, PlanningInput input) =>
-        result.Findings.Any(finding => finding.After > finding.Limit) ? result with { Shortage = ShortageOf(input) } : result;
+        result.Findings.Any(finding => finding.After > finding.Limit && finding.Kind != FindingKind.Risk)
+            ? result with { Shortage = ShortageOf(input) } : result;
 
     private static Shortage? ShortageOf(PlanningInput input)
     {
@@ -18,16 +19,17 @@ internal static class Sizing
 
         var board = input.Scores.Sustained();
         var memoryBase = board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory)?.Base ?? 0;
-        var steps = CapacityOutlook.Of(board, input.SegmentBytes, memoryBase, isSplitByCount: false).Select(step => step.Placed()).ToList();
+        IEnumerable<StepDemand> StepsOf(ScoreBoard scores) =>
+            CapacityOutlook.Of(scores, input.SegmentBytes, memoryBase, isSplitByCount: false).Select(step => step.Placed());
         var up = board.Members.Count(member => member is { Alive: true, TakesLoad: true });
 
-        // Only the mean says that a cluster is too small. The size to grow to has the safety margin.
-        if (steps.TrueForAll(step => step.WithCpu(step.Cpu with { OwnMargin = 0, SharedMargin = 0 }).Tolerates(up)))
+        // Only the likely load says that a cluster is too small. The size to grow to has the safety margin.
+        if (StepsOf(board.Likely()).All(step => step.Tolerates(up)))
         {
             return null;
         }
 
-        var (need, at) = steps.Select(step => (Need: step.Need(1), step.Start)).MaxBy(step => step.Need.Primaries);
+        var (need, at) = StepsOf(board).Select(step => (Need: step.Need(1), step.Start)).MaxBy(step => step.Need.Primaries);
         return new Shortage(need.Primaries, up, board.Members[0].IsPrimary is not null, at, need.LimitedBy switch
         {
             CapacityLimit.Memory => NodeResource.Memory,

@@ -51,6 +51,9 @@ internal sealed record EpisodeLog(IReadOnlyList<Episode> Episodes)
 {
     public static readonly EpisodeLog Empty = new([]);
 
+    /// <summary>Null before the first measurement.</summary>
+    public OverloadRecord? Record { get; init; }
+
     internal IEnumerable<Episode> Open => Episodes.Where(episode => episode.EndedAt is null);
 
     public Episode? Of(string? subject, NodeResource? resource = null) =>

@@ -24,7 +24,7 @@ internal static class EpisodeTracker
         var known = log.Episodes.Where(episode => !(now - episode.EndedAt > Memory))
             .ToLookup(episode => (episode.Subject, episode.IsNode, episode.Resource));
         var episodes = Readings(load).Select(r => Next(known[(r.Subject, r.IsNode, r.Resource)].FirstOrDefault(), r, load, now, seconds));
-        return new([.. episodes.OfType<Episode>()]);
+        return log with { Episodes = [.. episodes.OfType<Episode>()] };
     }
 
     private static Episode? Next(Episode? episode, Reading reading, ClusterLoad load, DateTimeOffset now, double seconds)

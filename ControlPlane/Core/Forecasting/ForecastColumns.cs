@@ -18,6 +18,8 @@ internal sealed class ForecastColumns(int segments)
 
     public float[][] Path { get; } = Grid<float>(ForecastSteps.BucketsPerDay, segments);
 
+    public float[][] MeanPath { get; } = Grid<float>(ForecastSteps.BucketsPerDay, segments);
+
     /// <summary>[group][segment], see <see cref="SegmentForecast.Errors"/>.</summary>
     public float[]?[][] Errors { get; } = Grid<float[]?>(SegmentForecast.Groups, segments);
 
@@ -34,6 +36,7 @@ internal sealed class ForecastColumns(int segments)
     {
         (Models[segment], Coverage[segment], Usual[segment]) = (forecast.Model, forecast.Coverage, forecast.Usual);
         Scatter(forecast.Path, Path, segment);
+        Scatter(forecast.MeanPath, MeanPath, segment);
         Scatter(forecast.Errors, Errors, segment);
         Scatter(forecast.Judged, Judged, segment);
         for (var step = 0; step < ForecastSteps.Count; step++)

@@ -36,6 +36,7 @@ internal static class ForecastEngine
             new ForecastSkill(JudgedErrors.Skill(all.Judged[0]), JudgedErrors.Skill(all.Judged[1])), all.Coverage, fleet.HistoryDays)
         {
             Path = all.Path,
+            MeanPath = all.MeanPath,
             Usual = all.Usual,
         };
     }
@@ -58,6 +59,7 @@ internal static class ForecastEngine
             Risk = driver.Risk with { Sd = Scale(driver.Risk.Sd), Loadings = [.. driver.Risk.Loadings.Select(Scale)] },
             IsDerived = true,
             Path = [],
+            MeanPath = [],
             Usual = [],
         };
     }

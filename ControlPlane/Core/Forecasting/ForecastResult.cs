@@ -17,6 +17,9 @@ internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, Fo
     /// </summary>
     public IReadOnlyList<float[]> Path { get; init; } = [];
 
+    /// <summary>The same without the peaks that may or may not come; empty if <see cref="Path"/> has none.</summary>
+    public IReadOnlyList<float[]> MeanPath { get; init; } = [];
+
     /// <summary>Each segment's <see cref="SegmentForecast.Usual"/>. It is empty whenever <see cref="Path"/> is.</summary>
     public IReadOnlyList<float> Usual { get; init; } = [];
 }

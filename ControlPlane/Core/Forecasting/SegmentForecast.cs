@@ -38,6 +38,9 @@ internal sealed class SegmentForecast
     /// <summary>The load to plan for in every five minutes of the day: the mean plus <see cref="ForecastPath.Reserve"/>.</summary>
     public float[] Path { get; } = new float[ForecastSteps.BucketsPerDay];
 
+    /// <summary>The mean in every five minutes of the day.</summary>
+    public float[] MeanPath { get; } = new float[ForecastSteps.BucketsPerDay];
+
     /// <summary>The seasonal baseline of the next five minutes; NaN without one.</summary>
     public float Usual { get; private set; }
 
@@ -68,6 +71,7 @@ internal sealed class SegmentForecast
         core.ForecastSegment(state, path, returnRate);
         for (var bucket = 0; bucket < forecast.Path.Length; bucket++)
         {
+            forecast.MeanPath[bucket] = (float)path.Mean[ahead[bucket] - 1];
             forecast.Path[bucket] = (float)(path.Mean[ahead[bucket] - 1] + path.Reserve[ahead[bucket] - 1]);
         }
 
@@ -105,12 +109,13 @@ internal sealed class SegmentForecast
         }
     }
 
-    /// <summary>Multiplies each bucket of <see cref="Path"/>, for an announced event.</summary>
+    /// <summary>Multiplies each bucket of both paths, for an announced event.</summary>
     public void MultiplyPath(float[] factors)
     {
         for (var bucket = 0; bucket < Path.Length && this != Zero && this != Unknown; bucket++)
         {
             Path[bucket] *= factors[bucket];
+            MeanPath[bucket] *= factors[bucket];
         }
     }
 
@@ -118,6 +123,7 @@ internal sealed class SegmentForecast
     {
         var forecast = new SegmentForecast();
         Array.Fill(forecast.Path, float.NaN);
+        Array.Fill(forecast.MeanPath, float.NaN);
         foreach (var values in forecast.Quantiles.Append(forecast.Mean).Append(forecast.Sd))
         {
             Array.Fill(values, double.NaN);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Planning;
 
@@ -36,6 +37,10 @@ internal enum FindingKind
     /// </summary>
     [JsonStringEnumMemberName("past-overload")]
     PastOverload,
+
+    /// <summary>The load score of a shard or node exceeds its limit, but no overload is likely. The values are load scores.</summary>
+    [JsonStringEnumMemberName("risk")]
+    Risk,
 }
 
 /// <summary>What a finding rests on.</summary>
@@ -114,6 +119,12 @@ internal sealed record PlanFinding(
 
     /// <summary>A node's present CPU utilisation, where the finding rests on it or begins now. The other values are estimates.</summary>
     public double? Measured { get; init; }
+
+    /// <summary>The range of a predicted peak without the plan; null for other findings.</summary>
+    public PeakRange? Range { get; init; }
+
+    /// <summary>The likely peak of a risk, without the plan; null for other findings.</summary>
+    public double? Likely { get; init; }
 
     /// <summary>Set for a past overload.</summary>
     public Recurrence? Recurrence { get; init; }

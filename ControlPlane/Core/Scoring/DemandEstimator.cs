@@ -36,8 +36,8 @@ internal sealed class DemandEstimator
         noiseMillicores = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
     }
 
-    /// <summary>What charts show and plans are sized for. It follows a measurement at once.</summary>
-    public Outlook Expected() => Corrected(input.Measured, mayRaise: true);
+    /// <summary>What plans are sized for. It follows a measurement at once.</summary>
+    public Outlook Expected() => WithLikely(input.Measured, mayRaise: true);
 
     /// <summary>What a size is advised from, and what confirms a hot spot. It has no burst and no assumed demand.</summary>
     public (Outlook Outlook, MeasuredLoad Measured) Sustained()
@@ -49,7 +49,7 @@ internal sealed class DemandEstimator
             LatestCpu = [],
             Saturated = [],
         };
-        return (Corrected(measured, mayRaise: measured.Window is not { IsComplete: false }), measured);
+        return (WithLikely(measured, mayRaise: measured.Window is not { IsComplete: false }), measured);
     }
 
     /// <summary>The forecast without the load that it did not foresee. The planner weighs that load by its age.</summary>
@@ -128,6 +128,17 @@ internal sealed class DemandEstimator
         {
             FieldEdits.Resplit(field, owned.Of(shard.Id), input.Measured);
         }
+    }
+
+    private Outlook WithLikely(MeasuredLoad measured, bool mayRaise)
+    {
+        Outlook Likely()
+        {
+            var cpu = input.Cpu!.MeanPath.Count > 0 ? input.Cpu with { Path = input.Cpu.MeanPath } : input.Cpu;
+            return new DemandEstimator(input with { Cpu = cpu }, options with { Quantile = 0.5 }).Corrected(measured, mayRaise);
+        }
+
+        return Corrected(measured, mayRaise) with { Likely = gap is null ? new(Likely) : null };
     }
 
     private Outlook Corrected(MeasuredLoad measured, bool mayRaise)

@@ -26,6 +26,9 @@ internal sealed record Outlook(
     /// <summary>The shards whose predicted peak has begun, and is measured to be clearly lower.</summary>
     public IReadOnlyList<ShardId> Lowered { get; init; } = [];
 
+    /// <summary>The same without a safety margin, and without peaks that may or may not come; null if this has neither.</summary>
+    public Lazy<Outlook>? Likely { get; init; }
+
     /// <summary>How long measured load that no forecast explains is assumed to last.</summary>
     public TimeSpan MeasuredLasts { get; init; }
 }

@@ -47,6 +47,12 @@ internal sealed record ScoreBoard(
 
     /// <summary>The scores of <see cref="DemandEstimator.Sustained"/>.</summary>
     public ScoreBoard Sustained() => SustainedView?.Value ?? this;
+
+    /// <summary>Null if the outlook has no <see cref="Outlook.Likely"/>.</summary>
+    public Lazy<ScoreBoard>? LikelyView { private get; init; }
+
+    /// <summary>What people are shown: the likely load with its range. It crosses a limit only by <see cref="Likelihood"/>.</summary>
+    public ScoreBoard Likely() => LikelyView?.Value ?? this;
 }
 
 /// <summary>Score of one segment for the node that leads it.</summary>
@@ -61,7 +67,14 @@ internal sealed record SegmentScore(SegmentId Segment, double Now, double Peak, 
 /// <param name="MinutesOver">Minutes of the horizon above the threshold.</param>
 internal sealed record ShardScore(
     ShardId Shard, double Now, IReadOnlyList<double> PerStep, double Peak, DateTimeOffset PeakAt, DateTimeOffset? CrossesAt, double MinutesOver,
-    double Confidence);
+    double Confidence)
+{
+    /// <summary>In millicores. Only <see cref="ScoreBoard.Likely"/> has one.</summary>
+    public PeakRange? Range { get; init; }
+
+    /// <summary>When the load score exceeds the limit, if no overload is likely. Only <see cref="ScoreBoard.Likely"/> has one.</summary>
+    public DateTimeOffset? RiskAt { get; init; }
+}
 
 /// <summary>Score of what a node leads and follows, with what its process uses beside that.</summary>
 /// <param name="BaseMillicores">What the process uses beside its segments as a rule (<see cref="NodeBase"/>); part of every step.</param>
@@ -71,4 +84,11 @@ internal sealed record ShardScore(
 /// <param name="MemoryHeadroomBytes">What one plan may add; NaN where unknown or not limited. For disk and network: comfort zone − present use, bytes a second.</param>
 internal sealed record NodeScore(
     NodeId Node, double BaseMillicores, double Now, IReadOnlyList<double> PerStep, double Peak, double PeakRatio, DateTimeOffset PeakAt, DateTimeOffset? CrossesAt,
-    double MinutesOver, double MemoryHeadroomBytes, double DiskHeadroom, double NetworkHeadroom, double Confidence);
+    double MinutesOver, double MemoryHeadroomBytes, double DiskHeadroom, double NetworkHeadroom, double Confidence)
+{
+    /// <summary>In millicores. Only <see cref="ScoreBoard.Likely"/> has one.</summary>
+    public PeakRange? Range { get; init; }
+
+    /// <summary>When the load score exceeds the limit, if no overload is likely. Only <see cref="ScoreBoard.Likely"/> has one.</summary>
+    public DateTimeOffset? RiskAt { get; init; }
+}

@@ -48,7 +48,7 @@ internal static class Scorer
         var owned = OwnedSegments.Of(input.Map);
         var hosted = Placement.Hosted(input.Map, Placement.Alive(input.Members));
         var load = new ClusterLoad(input.Map, input.Members, input.Measured, options.ComfortZone, options.ThresholdMillicores);
-        return new ScoreBoard(
+        var board = new ScoreBoard(
             input.Now,
             input.Map,
             input.Members,
@@ -64,6 +64,8 @@ internal static class Scorer
             Measured = input.Measured,
             OverNow = load.OverLimit(),
         };
+        return outlook.Likely is not { } likely ? board
+            : board with { LikelyView = new(() => LikelyScores.Of(Board(input, options, likely.Value), board)) };
     }
 
     private static SegmentScore ScoreSegment(ScoreInput input, Outlook outlook, int segment)

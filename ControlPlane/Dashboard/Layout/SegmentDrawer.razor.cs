@@ -98,7 +98,7 @@ public sealed partial class SegmentDrawer
         var scale = metric == LoadMetric.Cpu && Terms.HasCapacity ? Terms.Capacity : 1;
         var unit = metric == LoadMetric.Cpu ? Terms.HasCapacity ? "percent" : series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(
-            ChartModels.WithShortForecast(series, now), now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of {Terms.Segment(segment)}: {Terms.Say("load score")} now {Terms.Load(d.ScoreNow)}, predicted peak {Terms.Load(d.ScorePeak)}.", unit, scale);
+            ChartModels.WithShortForecast(series, now), now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of {Terms.Segment(segment)}: {Terms.Say("load score")} now {Terms.Load(d.ScoreNow)}, predicted peak {Terms.Load(d.Likely?.Peak ?? d.ScorePeak)}.", unit, scale);
         var before = new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment] / scale))], 1.2, true);
         return model with { Series = before.Values.Any(v => v is not null) ? [.. model.Series, before] : model.Series };
     }
@@ -171,5 +171,17 @@ public sealed partial class SegmentDrawer
     {
         Navigation.LocationChanged -= OnLocation;
         base.Dispose(disposing);
+    }
+
+    private string PeakWords(SegmentDetail detail)
+    {
+        if (!double.IsFinite(detail.ScorePeak))
+        {
+            return "No forecast yet.";
+        }
+
+        var (peak, bound) = (Terms.Load(detail.Likely?.Peak ?? detail.ScorePeak), Terms.Load(detail.ScorePeak));
+        var (at, now) = (detail.Likely?.PeakAt ?? detail.PeakAt, Queries.Summary().Now);
+        return $"Predicted peak: {peak}{(at > now ? $" at {Zone.When(at, now)}" : "")}{(peak == bound ? "" : $", and at most {bound}")}.";
     }
 }

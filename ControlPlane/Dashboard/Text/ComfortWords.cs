@@ -35,7 +35,7 @@ internal static class ComfortWords
     /// <summary>A dimension's name in a sentence.</summary>
     public static string NameOf(string dimension) => dimension switch { "cpu" => "CPU", "disk" => "disk I/O", _ => dimension };
 
-    private static double Judged(DimensionUse use) => double.IsFinite(use.Peak) ? use.Peak : use.Now;
+    private static double Judged(DimensionUse use) => double.IsFinite(use.Peak) && use.RiskAt is null ? use.Peak : use.Now;
 
     private static string Names(List<NodeRow> nodes, string one, string many) =>
         nodes.Count == 0 ? "" : $"{(nodes.Count > MostNames ? $"{nodes.Count} nodes" : string.Join(", ", nodes.Select(n => n.Name)))} {(nodes.Count == 1 ? one : many)}";

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
@@ -6,7 +7,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Text;
 /// <summary>
 /// A shard or one resource of a node, compared with its limit. Loads are ratios of a node's capacity, and NaN where unknown.
 /// </summary>
-/// <param name="ExceedsAt">Start of the first forecast step over the limit; null if there is none.</param>
+/// <param name="ExceedsAt">Start of the first forecast step over the limit; null if no overload is likely.</param>
 internal sealed record HotSpot(
     string Name, string Link, double Now, double Peak, DateTimeOffset? PeakAt, double Limit, DateTimeOffset? ExceedsAt)
 {
@@ -24,6 +25,12 @@ internal sealed record HotSpot(
 
     /// <summary>The load of each forecast step with the newest open plan; empty without one.</summary>
     public IReadOnlyList<double> StepsAfterPlan { get; private init; } = [];
+
+    /// <summary>Null if the peak has none.</summary>
+    public PeakRange? Range { get; private init; }
+
+    /// <summary>When it may exceed its limit, if that is possible but not likely.</summary>
+    public DateTimeOffset? RiskAt { get; private init; }
 
     public string LimitName { get; private init; } = Glossary.ComfortZone.Name;
 
@@ -79,6 +86,8 @@ internal sealed record HotSpot(
             shard.CrossesAt)
         {
             Shard = shard.Id,
+            Range = shard.Range?.In(whole),
+            RiskAt = shard.RiskAt,
             IsOfThreshold = !terms.HasCapacity,
             LimitName = terms.Say(Glossary.ShardingThreshold.Name),
             PeakAfterPlan = shard.PeakAfterPlan / whole,
@@ -98,6 +107,11 @@ internal sealed record HotSpot(
     /// <summary>"s-07 is predicted to exceed its sharding threshold at 08:55". Only for one that <see cref="IsHot"/>.</summary>
     public string Describe(DateTimeOffset now, DisplayZone zone) => $"{Opening} {LimitName}{Ending(now, zone)}";
 
+    /// <summary>"n3 may exceed its comfort zone at 08:55, and reach up to 83 %". Only for one with a <see cref="RiskAt"/>.</summary>
+    public string DescribeRisk(DateTimeOffset now, DisplayZone zone) =>
+        $"{Name} may exceed its {LimitName} {(RiskAt > now ? $"at {zone.When(RiskAt, now)}" : "shortly")}, "
+        + $"and reach up to {Text(Range?.High ?? Peak)}";
+
     private static HotSpot Of(NodeRow node, DimensionUse use)
     {
         List<(DateTimeOffset Start, double Load)> steps = [.. node.CpuStarts.Zip(use.PerStep)];
@@ -106,8 +120,11 @@ internal sealed record HotSpot(
 
         // Plans are scored for CPU only.
         var isPlanned = use.Name == "cpu" && node.CpuPeaksAfterPlan.Count > 0;
-        return new HotSpot(node.Name, Urls.Node(node.Name), use.Now, use.Peak, use.PeakAt, use.ComfortZone, exceedsAt)
+        return new HotSpot(
+            node.Name, Urls.Node(node.Name), use.Now, use.Peak, use.PeakAt, use.ComfortZone, use.RiskAt is null ? exceedsAt : null)
         {
+            Range = use.Range,
+            RiskAt = use.RiskAt,
             Resource = ComfortWords.NameOf(use.Name),
             PeakAfterPlan = isPlanned ? use.PeakAfterPlan : double.NaN,
             Steps = steps,
@@ -119,5 +136,6 @@ internal sealed record HotSpot(
         .Where(spot => double.IsFinite(spot.Severity))
         .OrderBy(spot => spot.IsOverNow ? DateTimeOffset.MinValue : spot.ExceedsAt ?? DateTimeOffset.MaxValue)
         .ThenBy(spot => spot.IsHot && spot.Shard is not null)
+        .ThenByDescending(spot => !spot.IsHot && spot.RiskAt is not null)
         .ThenByDescending(spot => spot.Severity);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Platform.Data;
 
@@ -7,6 +8,7 @@ namespace ShardConsole.ControlPlane.Load.History;
 
 /// <summary>Holds the <see cref="EpisodeLog"/>, and keeps it across restarts. One writer at a time.</summary>
 internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> databases, ILogger<EpisodeStore> logger)
+    : IOverloadRecord
 {
     private const string Name = "episodes";
 
@@ -19,16 +21,21 @@ internal sealed partial class EpisodeStore(IDbContextFactory<ControlPlaneDb> dat
     /// <summary>Empty until the first update.</summary>
     public EpisodeLog Log => log;
 
+    public OverloadTally? Tally => log.Record?.Tally();
+
     /// <summary>Readers see the result even if the database fails.</summary>
     public async Task UpdateAsync(Func<EpisodeLog, EpisodeLog> next, CancellationToken cancellation)
     {
         log = next(saved is null ? saved = await LoadAsync(cancellation) : log);
-        if (!log.HasNewsSince(saved))
+        if (log.HasNewsSince(saved))
+        {
+            Changed?.Invoke();
+        }
+        else if (ReferenceEquals(log.Record, saved.Record))
         {
             return;
         }
 
-        Changed?.Invoke();
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var row = await db.Settings.FirstOrDefaultAsync(s => s.Name == Name, cancellation) ?? db.Add(new SettingRow { Name = Name }).Entity;
         row.Value = JsonSerializer.Serialize(log, JsonSerializerOptions.Web);

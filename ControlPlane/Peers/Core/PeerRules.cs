@@ -46,6 +46,7 @@ internal static class PeerRules
     ];
 
     private static DateTimeOffset? Crossing(NodeRow node, DimensionUse use, DateTimeOffset now) => use.Now > use.ComfortZone ? now
+        : use.RiskAt is not null ? null
         : node.CpuStarts.Zip(use.PerStep).Where(step => step.Second > use.ComfortZone).Select(step => (DateTimeOffset?)step.First)
             .Append(use.FullAt).Min();
 }

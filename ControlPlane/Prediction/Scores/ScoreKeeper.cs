@@ -51,7 +51,7 @@ internal sealed class ScoreKeeper(
         }
     }
 
-    /// <summary>The same with the newest open plan, from the time at which it will have run; null where there is none.</summary>
+    /// <summary>The likely load with the newest open plan, from the time at which it will have run; null where there is none.</summary>
     public ScoreBoard? AfterPlan => afterPlan;
 
     /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
@@ -85,7 +85,7 @@ internal sealed class ScoreKeeper(
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         newest = InputOf(map) is { } measured ? Score(WithObservedPrices(measured), settings.Now.Scoring) : null;
-        afterPlan = await newestOpenPlan(cancellation) is var (plan, eta) && newest is { } now ? Under(now, plan, eta) : null;
+        afterPlan = await newestOpenPlan(cancellation) is var (plan, eta) && newest is { } now ? Under(now.Likely(), plan, eta) : null;
         Refreshed?.Invoke();
     }
 

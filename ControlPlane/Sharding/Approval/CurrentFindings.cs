@@ -70,7 +70,7 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
 
         var until = stored.PlannedUntil > board.MadeAt ? stored.PlannedUntil : null;
         var now = evaluated.GetOrCreateValue(board)
-            .GetOrAdd(KeyOf(plan, eta, board), _ => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, [], until, eta));
+            .GetOrAdd(KeyOf(plan, eta, board), _ => PlanEffects.Of(plan.Plan, plan.Shown(board), settings.Now.Planning, [], until, eta));
         return stored with
         {
             BalanceBefore = now.BalanceBefore,

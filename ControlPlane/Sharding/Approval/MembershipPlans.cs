@@ -331,7 +331,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private PlanFindings FindingsOf(Plan plan)
     {
         var findings = scores.Score() is { } board && plan.Moves.Length + plan.Transfers.Length > 0
-            ? PlanEffects.Of(plan, board, settings.Now.Planning, [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
+            ? PlanEffects.Of(plan, board.Likely(), settings.Now.Planning, [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
             : new PlanFindings(0, null, null, 0, 0, 1, null, null, [], [], "");
         return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null };
     }

@@ -100,7 +100,8 @@ internal sealed class PlanCheck(
 
         MoveUnderWay[] underWay = [.. MovedSince(board), .. await inputs.UnderWayAsync(plan.Id, cancellation)];
         var until = plan.Findings.PlannedUntil > now ? plan.Findings.PlannedUntil : null;
-        var found = await ComputeThreads.RunUrgentAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
+        var found = await ComputeThreads.RunUrgentAsync(
+            () => PlanEffects.Of(plan.Plan, plan.Shown(board), settings.Now.Planning, underWay, until), cancellation);
         return findings => findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
     }
 

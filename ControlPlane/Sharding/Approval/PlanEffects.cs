@@ -9,6 +9,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Predicts what a given plan would do under the latest scores.</summary>
 internal static class PlanEffects
 {
+    /// <param name="board">The scores that the figures are to be of.</param>
     /// <param name="underWay">Moves of other plans, which count as done.</param>
     /// <param name="until">End of the time that is judged; null for the whole horizon.</param>
     /// <param name="eta">Null counts all of the plan from now on.</param>
@@ -16,7 +17,7 @@ internal static class PlanEffects
         Plan plan, ScoreBoard board, PlanningOptions options, IReadOnlyList<MoveUnderWay> underWay, DateTimeOffset? until,
         PlanEta? eta = null)
     {
-        var before = Baseline(board, underWay);
+        var before = Baseline(board with { Outlook = board.Outlook with { Likely = null } }, underWay);
         var after = After(before, plan);
         after = eta is null ? after : after.Staged(eta.PerStep(board.Field.Starts, done => After(before, plan.Part(done))));
         return PlanFindings.Of(Planner.Evaluate(after, options, until), "", board.MadeAt);

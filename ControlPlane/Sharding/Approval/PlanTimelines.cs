@@ -49,7 +49,8 @@ internal sealed class PlanTimelines(
         var eta = plan.State.IsEnded() ? PlanEta.Immediate(plan.Moves.Where(m => m.Outcome is null).Select(m => m.Number), now)
             : current.EtaOf(plan);
         var forecast = end > now && board?.Field.SegmentCount == state.Map.SegmentCount
-            ? LoadOf(hotSpot, state, board, isCurrent: true)!.Forecast(plan.Plan, state.Map, done, eta, board.Field, now, end) : [];
+            ? LoadOf(hotSpot, state, board, isCurrent: true)!.Forecast(plan.Plan, state.Map, done, eta, plan.Shown(board).Field, now, end)
+            : [];
         var timeline = maps.Timeline;
         return new PlanTimeline(load.Measured(plan.Plan, timeline, changes, lead, follow, now), forecast, own.FirstOrDefault()?.At)
         {

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
@@ -30,8 +31,11 @@ internal sealed record StoredPlan(
     public bool IsForMeasuredLoad => Plan.Kind is Planner.Predictive or Planner.Reactive
         && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
 
-    /// <summary>It guards against overloads of the last days, and none is due.</summary>
-    public bool IsPrecaution => Findings.Causes is [{ Basis: FindingBasis.History }, ..];
+    /// <summary>It guards against overloads of the last days or against a risk, and none is predicted.</summary>
+    public bool IsPrecaution => Findings.Causes is [{ Basis: FindingBasis.History } or { Kind: FindingKind.Risk }, ..];
+
+    /// <summary>The scores that its figures are of. A risk shows only in the load scores.</summary>
+    public ScoreBoard Shown(ScoreBoard board) => Findings.Causes is [{ Kind: FindingKind.Risk }, ..] ? board : board.Likely();
 
     public bool IsManual => Plan.Kind == PlanKinds.Manual;
 

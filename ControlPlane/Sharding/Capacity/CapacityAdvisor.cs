@@ -94,7 +94,8 @@ internal sealed class CapacityAdvisor(
 
         return Evaluation.Of(new PlanningInput(board.MadeAt, board.Sustained(), [])).HotSpots(board.Field.StepCount)
             .Where(subject => subject is { IsNode: true, Resource: null } && board.Members[subject.Owner].TakesLoad)
-            .Select(cpu => new CapacityHotSpot(cpu.Name, board.Nodes[cpu.Owner].PeakRatio, board.Nodes[cpu.Owner].PeakAt))
+            .Select(cpu => (cpu.Name, Score: board.Likely().Nodes[cpu.Owner])).Where(cpu => cpu.Score.CrossesAt is not null)
+            .Select(cpu => new CapacityHotSpot(cpu.Name, cpu.Score.PeakRatio, cpu.Score.PeakAt))
             .MaxBy(spot => spot.Utilisation);
     }
 

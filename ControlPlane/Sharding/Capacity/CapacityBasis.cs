@@ -23,6 +23,9 @@ internal sealed record CapacityBasis(
     /// <summary>The demand with the bursts of the moment. A scale-in has to leave room for them, but they buy no server.</summary>
     public required Lazy<IReadOnlyList<StepDemand>> StepsWithBursts { get; init; }
 
+    /// <summary>The demand without a safety margin, and without peaks that may not come.</summary>
+    public required Lazy<IReadOnlyList<StepDemand>> LikelySteps { get; init; }
+
     /// <summary>An empty primary counts only where ShardConsole can fill it.</summary>
     public static int SizeOf(FleetState state, FleetCapabilities can) => !can.HasPrimaries ? state.Nodes.Count
         : state.AdviceOnly is null ? state.Map.Shards.Length : state.Map.Owners.Distinct().Count();
@@ -67,6 +70,7 @@ internal sealed record CapacityBasis(
         {
             EvenSteps = even,
             StepsWithBursts = new(() => Placed(Even(expected))),
+            LikelySteps = new(() => Placed(Even(board.Likely()))),
         };
     }
 

@@ -43,6 +43,8 @@ internal sealed class CapacityReporter(
             HostLoss = DomainLoss.Worst(basis.Board, Traffic, member => member.Host),
             ZoneLoss = DomainLoss.Worst(basis.Board, Traffic, member => member.Member.Zone),
         };
+        bool Fits(StepDemand step, int index) => step.Times(Traffic(index)).Need(rules.Minimum).Primaries <= rules.Present;
+        report = report with { IsRisk = report.IsShort && basis.LikelySteps.Value.Select(Fits).All(fits => fits) };
         return report with { Summary = CapacityText.Summary(report) };
     }
 

@@ -107,8 +107,9 @@ internal sealed partial class ConditionReader(
     {
         var settled = clock.Ago(Settling);
         var current = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled)).ToList();
-        var acting = current.Where(plan => plan.State != PlanState.Failed);
-        var relief = new Relief([.. acting], state, scores.Options.ComfortZone) { GrowthAt = scaling.GrowthAt };
+        var precautions = current.FindAll(plan => plan is { IsPrecaution: true, State: PlanState.Proposed } && !IsLeftToPolicy(plan));
+        var acting = current.Except(precautions).Where(plan => plan.State != PlanState.Failed);
+        var relief = new Relief([.. acting], state, scores.Options.ComfortZone) { GrowthAt = scaling.GrowthAt, Precautions = precautions };
         var report = capacity.Latest;
         var ofSize = PlanConditions.OfGrowth(report).Append(PlanConditions.OfShortage(report)).OfType<Condition>();
         return

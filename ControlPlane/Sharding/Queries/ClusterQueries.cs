@@ -92,14 +92,14 @@ internal sealed class ClusterQueries(
     /// <inheritdoc/>
     public IReadOnlyList<NodeRow> Nodes()
     {
-        var (state, board, after, options) = (fleet.State, scores.Newest, scores.AfterPlan, scores.Options);
+        var (state, board, after, options) = (fleet.State, scores.Newest?.Likely(), scores.AfterPlan, scores.Options);
         return nodeRows.Get([state, board, after, options], () => NodeRows.Of(state, board, after, options.ComfortZone, fleet.Capabilities.HasPrimaries));
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<ShardRow> Shards()
     {
-        var (state, board, after, options) = (fleet.State, scores.Newest, scores.AfterPlan, scores.Options);
+        var (state, board, after, options) = (fleet.State, scores.Newest?.Likely(), scores.AfterPlan, scores.Options);
         var health = monitor.Current;
         return shardRows.Get(
             [state, intake.Live, board, after, options, health],
@@ -148,7 +148,7 @@ internal sealed class ClusterQueries(
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         var built = OverviewBuilder.Build(
-            fleet.State, maps.Timeline, intake.Live, scores.Newest, scores.AfterPlan,
+            fleet.State, maps.Timeline, intake.Live, scores.Newest?.Likely(), scores.AfterPlan,
             (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation))
             with { SimulatedWeek = simulator?.Read() };
 

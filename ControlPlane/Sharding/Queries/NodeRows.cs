@@ -61,6 +61,7 @@ internal static class NodeRows
         DimensionUse Use(string name, double used, double whole, IReadOnlyList<double>? perStep) => Dimension(name, heard && whole > 0 ? used / whole : double.NaN, perStep, forecast, comfortZone);
         IReadOnlyList<double>? Course(NodeResource resource) => courses.FirstOrDefault(c => c.Resource == resource)?.PerStep;
         var cpu = Use("cpu", use.CpuMillicores, capacity.CpuMillicores, capacity.CpuMillicores > 0 ? score?.PerStep.Select(s => s / capacity.CpuMillicores).ToList() : null);
+        cpu = cpu with { Range = capacity.CpuMillicores > 0 ? score?.Range?.In(capacity.CpuMillicores) : null, RiskAt = score?.RiskAt };
         DimensionUse[] dimensions =
         [
             cpu with { PeakAfterPlan = after?.PeakRatio < score?.PeakRatio ? after.PeakRatio : Math.Max(cpu.Peak, after?.PeakRatio ?? cpu.Peak) },

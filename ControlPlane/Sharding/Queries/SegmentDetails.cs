@@ -28,7 +28,11 @@ internal static class SegmentDetails
             segment, first, last, shard, state.ActingLeaderOf(shard), keys, bytes, Now(LoadMetric.Reads), Now(LoadMetric.Writes),
             Now(LoadMetric.Cpu), board?.Reactive is null ? score?.Peak ?? double.NaN : double.NaN, board?.Reactive is null ? score?.PeakAt : null,
             known?.Models[i] ?? "", known?.Errors[i] ?? double.NaN, LoadSeries.Of("mcore", i, known, past), hotKeys,
-            state.Map.Exceptions.FirstOrDefault(e => e.Segment == segment)?.Reason) { Slots = slots };
+            state.Map.Exceptions.FirstOrDefault(e => e.Segment == segment)?.Reason)
+        {
+            Slots = slots,
+            Likely = score is null || board!.Reactive is not null ? null : board.Likely().Segments[i],
+        };
 
         double Now(LoadMetric metric) => live?.Now(metric)[i] ?? double.NaN;
     }

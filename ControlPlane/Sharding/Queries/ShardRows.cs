@@ -39,6 +39,8 @@ internal static class ShardRows
                 Zero(Sum(reads, segments)) + Zero(Sum(writes, segments)), Sum(cpu, segments), score?.Peak ?? double.NaN, score?.PeakAt, threshold, score?.CrossesAt)
             {
                 OverUntil = score is null ? null : OverUntil(board!, score),
+                Range = score?.Range,
+                RiskAt = score?.RiskAt,
                 PeakAfterPlan = planned.GetValueOrDefault(shard.Id)?.Peak ?? double.NaN,
                 PerStepAfterPlan = planned.GetValueOrDefault(shard.Id)?.PerStep ?? [],
                 SlotCount = slots.GetValueOrDefault(shard.Id),

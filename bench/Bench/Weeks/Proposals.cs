@@ -1,15 +1,13 @@
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 namespace ShardConsole.Bench.Weeks;
 
-/// <summary>Follows the plans that wait for a person: how long each waits, and what it predicts.</summary>
-internal sealed class Proposals(ControlWorld world, WeekMeter meter)
+/// <summary>Measures how long each plan waits for a person.</summary>
+internal sealed class Proposals(ControlWorld world)
 {
     private readonly Dictionary<string, int> waitingSince = [];
     private readonly List<double> lives = [];
-    private readonly List<(int Server, double Second)> predictions = [];
 
     public void Observe(IReadOnlyList<StoredPlan> proposed)
     {
@@ -19,9 +17,9 @@ internal sealed class Proposals(ControlWorld world, WeekMeter meter)
             waitingSince.Remove(id);
         }
 
-        foreach (var plan in proposed.Where(plan => waitingSince.TryAdd(plan.Id, world.Second)))
+        foreach (var plan in proposed)
         {
-            NotePrediction(plan);
+            waitingSince.TryAdd(plan.Id, world.Second);
         }
     }
 
@@ -29,26 +27,6 @@ internal sealed class Proposals(ControlWorld world, WeekMeter meter)
     public WeekScore AddTo(WeekScore score)
     {
         Observe([]);
-        var judged = predictions.FindAll(prediction => prediction.Second < world.Second);
-        return score with
-        {
-            Lives = lives,
-            Predicted = judged.Count,
-            CameTrue = judged.Count(p => meter.WasOverloadedNear(p.Server, p.Second)),
-        };
-    }
-
-    private void NotePrediction(StoredPlan plan)
-    {
-        if (plan.Findings.Causes is not [{ Kind: FindingKind.Overload, Basis: FindingBasis.Forecast } finding, ..])
-        {
-            return;
-        }
-
-        var server = Enumerable.Range(0, world.Cluster.Servers).FirstOrDefault(server => WorldFleet.NameOf(server) == finding.Subject, -1);
-        if (server >= 0 && !meter.IsOverloaded(server))
-        {
-            predictions.Add((server, (finding.At - world.Situation.Origin).TotalSeconds));
-        }
+        return score with { Lives = lives };
     }
 }

@@ -56,6 +56,7 @@ internal sealed class WeekForecasts(WeekCase week, string path) : IDisposable
         };
         var risk = new ForecastRisk(ReadLoads(), [ReadLoads()]) { Upper = upper };
         var cpu = new ForecastResult(frame, risk, skill, coverage, days) { Path = ReadLoads(), Usual = usual };
+        cpu = ProductVersion.WithMeanPath(cpu, ReadLoads());
         float[][] Flat(double load) => [.. Enumerable.Repeat<float[]>([(float)load], SegmentCount)];
         var followerShare = week.Layout.HasFollowers ? week.Layout.FollowerShare : 0;
         return [cpu, ForecastEngine.Derive(cpu, Flat(1), LoadMetric.FollowerCpu, Flat(followerShare))];
@@ -78,6 +79,7 @@ internal sealed class WeekForecasts(WeekCase week, string path) : IDisposable
         IReadOnlyList<float[]>[] loads =
         [
             frame.Mean, frame.Q10, frame.Q50, frame.Q90, frame.Q05, frame.Q25, frame.Q75, frame.Q95, risk.Sd, risk.Loadings[0], result.Path,
+            ProductVersion.MeanPathOf(result),
         ];
         foreach (var columns in loads)
         {

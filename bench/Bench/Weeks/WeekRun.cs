@@ -36,6 +36,7 @@ internal sealed class WeekRun : IAsyncDisposable
     private readonly ControlWorld world;
     private readonly WeekMeter meter;
     private readonly Proposals proposals;
+    private readonly Predictions predictions;
     private readonly WorldFleet fleet;
     private readonly FakeTimeProvider time;
     private readonly DataFolder folder;
@@ -50,7 +51,7 @@ internal sealed class WeekRun : IAsyncDisposable
     {
         (this.week, this.way, world, time) = (week, way, new(week), new(week.Origin));
         (meter, fleet) = (new(world), new(world));
-        proposals = new(world, meter);
+        (proposals, predictions) = (new(world), new(world, meter));
         folder = DataFolder.Open(Directory.CreateDirectory(Path.Combine(Peer.Folder, Path.GetRandomFileName())).FullName, exclusive: false);
         DataRegistration.Migrate(folder);
         using var flags = HostSettings.Load(new Dictionary<string, string?>
@@ -94,7 +95,7 @@ internal sealed class WeekRun : IAsyncDisposable
         }
 
         await TraceAsync();
-        return proposals.AddTo(meter.Score);
+        return predictions.AddTo(proposals.AddTo(meter.Score));
     }
 
     public async ValueTask DisposeAsync()
@@ -162,6 +163,11 @@ internal sealed class WeekRun : IAsyncDisposable
         }
 
         await plane.ControlAsync();
+        if (way == Way.Watching && isForecastDue && plane.Get<ScoreKeeper>().Newest is { } board)
+        {
+            predictions.Observe(board);
+        }
+
         if (way == Way.Person && meter.IsVisit)
         {
             await ApproveAsync();

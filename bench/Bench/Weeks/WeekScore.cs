@@ -9,11 +9,17 @@ internal sealed record WeekScore(double Harm, double HotMinutes, int Moves, int 
     /// <summary>For each proposal that waited for a person: the minutes for which it did.</summary>
     public IReadOnlyList<double> Lives { get; init; } = [];
 
-    /// <summary>The overloads that a proposal predicted while the server was calm.</summary>
+    /// <summary>The overloads that were predicted while the server had been calm for an hour.</summary>
     public int Predicted { get; init; }
 
     /// <summary>Those of them that came within an hour of their time.</summary>
     public int CameTrue { get; init; }
+
+    /// <summary>The overloads that followed a calm hour, lasted five minutes, and passed 85 %.</summary>
+    public int Peaks { get; init; }
+
+    /// <summary>Those of them that were predicted an hour ahead.</summary>
+    public int Foreseen { get; init; }
 }
 
 /// <summary>Keeps the score of a week. Call <see cref="Poll"/> at each poll.</summary>
@@ -22,6 +28,7 @@ internal sealed class WeekMeter(ControlWorld world)
     private const double Hot = 0.85, Comfort = 0.7;
 
     private readonly List<int>[] overloadedAt = [.. world.Used.Select(_ => new List<int>())];
+    private readonly List<(int Server, int Second)> hotAt = [];
     private double unjudgedHarm;
     private int hotSeconds;
 
@@ -39,6 +46,7 @@ internal sealed class WeekMeter(ControlWorld world)
         foreach (var server in Enumerable.Range(0, world.Used.Length).Where(IsOverloaded))
         {
             overloadedAt[server].Add(world.Second);
+            hotAt.AddRange(UtilisationOf(server) > Hot ? [(server, world.Second)] : []);
         }
 
         if (world.Second <= WeekCase.JudgedFrom)
@@ -50,9 +58,26 @@ internal sealed class WeekMeter(ControlWorld world)
         hotSeconds += Highest > Hot ? world.Situation.PollSeconds : 0;
     }
 
-    public bool IsOverloaded(int server) => UtilisationOf(server) > Comfort;
-
     public bool WasOverloadedNear(int server, double second) => overloadedAt[server].Exists(at => Math.Abs(at - second) <= 3600);
+
+    /// <summary>See <see cref="WeekScore.Peaks"/>.</summary>
+    public IEnumerable<(int Server, int Start)> Peaks()
+    {
+        foreach (var (server, polls) in overloadedAt.Index())
+        {
+            var starts = Enumerable.Range(0, polls.Count).Where(k => k == 0 || polls[k] - polls[k - 1] > 3600).ToList();
+            foreach (var (first, end) in starts.Zip(starts.Skip(1).Append(polls.Count)))
+            {
+                var isHot = hotAt.Exists(hot => hot.Server == server && hot.Second >= polls[first] && hot.Second <= polls[end - 1]);
+                if (isHot && polls[first] > WeekCase.JudgedFrom && (end - first) * world.Situation.PollSeconds >= 300)
+                {
+                    yield return (server, polls[first]);
+                }
+            }
+        }
+    }
+
+    private bool IsOverloaded(int server) => UtilisationOf(server) > Comfort;
 
     private double UtilisationOf(int server) => world.Used[server].All / world.Cluster.Capacities[server];
 }

@@ -26,7 +26,7 @@ internal static class WeeksBench
             AllowMultipleArgumentsPerToken = true,
         };
         var match = Given.Text("--match", "", "Only the cases whose name contains this, such as large/six");
-        var cache = new Option<string?>("--cache") { Description = "Keep the forecasts in this folder for later runs: 0.5 GB a case" };
+        var cache = new Option<string?>("--cache") { Description = "Keep the forecasts in this folder for later runs: 0.7 GB a case" };
         var own = new Option<bool>("--own-forecasts") { Description = "Each run forecasts from its own measurements, which is slower" };
         var trace = new Option<bool>("--trace") { Description = "Print the history of each plan" };
         var save = new Option<string?>("--save") { Description = "Write the product's scores to this file" };

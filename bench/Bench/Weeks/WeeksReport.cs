@@ -19,15 +19,26 @@ internal sealed class WeeksReport(IReadOnlyDictionary<string, WeekScore> ours, I
             }
 
             PrintSums(half.Key, policies, [.. half.Select(row => row.Scores)]);
+            foreach (var trace in half.GroupBy(row => row.Week.Name.Split('/')[0], row => row.Scores))
+            {
+                foreach (var policy in policies.Where(policy => policy.EndsWith("watching", StringComparison.Ordinal)))
+                {
+                    PrintPredictions($"{trace.Key}, {policy}", [.. trace.Select(scores => scores[policy])]);
+                }
+            }
         }
     }
+
+    private static void PrintPredictions(string name, List<WeekScore> scores) => Console.WriteLine(
+        $"{name}: {scores.Sum(s => s.CameTrue)} of {scores.Sum(s => s.Predicted)} predicted overloads came; "
+        + $"{scores.Sum(s => s.Foreseen)} of {scores.Sum(s => s.Peaks)} peaks above 85 % were foreseen an hour ahead");
 
     private static void PrintSums(string half, List<string> policies, List<Dictionary<string, WeekScore>> rows)
     {
         double Harm(string policy) => rows.Sum(row => row[policy].Harm - row[Peers.Hindsight].Harm);
         Console.WriteLine(
             $"\n{"",-18}{"harm above hindsight",21}{"min > 85 %",12}{"moves",7}{"transfers",11}{"GB",7}"
-            + $"{"proposals a day",17}{"at most",9}{"median life, min",18}  predictions that came true");
+            + $"{"proposals a day",17}{"at most",9}{"median life, min",18}");
         foreach (var policy in policies)
         {
             var scores = rows.ConvertAll(row => row[policy]);
@@ -35,8 +46,7 @@ internal sealed class WeeksReport(IReadOnlyDictionary<string, WeekScore> ours, I
             Console.WriteLine(
                 $"{policy,-18}{Harm(policy),21:0}{scores.Sum(s => s.HotMinutes),12:0}{scores.Sum(s => s.Moves),7}"
                 + $"{scores.Sum(s => s.Transfers),11}{scores.Sum(s => s.Bytes) / 1e9,7:0.0}{lives.Count / 7.0 / rows.Count,17:0.0}"
-                + $"{scores.Max(s => s.Lives.Count) / 7.0,9:0.0}{lives.ElementAtOrDefault(lives.Count / 2),18:0}"
-                + $"  {scores.Sum(s => s.CameTrue)} of {scores.Sum(s => s.Predicted)}");
+                + $"{scores.Max(s => s.Lives.Count) / 7.0,9:0.0}{lives.ElementAtOrDefault(lives.Count / 2),18:0}");
         }
 
         Console.WriteLine($"RESULT weeks salts={half} {string.Join(' ', policies.Select(p => $"{p.Replace(' ', '_')}={Harm(p):0}"))}");

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -8,9 +9,11 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.Components.Fakes;
 
 /// <summary>Plans, moves and imports that remember what was asked of them.</summary>
-internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDesk, IImportDesk, IPromises
+internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDesk, IImportDesk, IPromises, IOverloadRecord
 {
     private readonly FakeCluster cluster;
+
+    public OverloadTally? Tally { get; set; }
 
     public FakeDesks(FakeCluster cluster)
     {

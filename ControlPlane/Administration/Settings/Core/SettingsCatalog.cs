@@ -27,7 +27,7 @@ internal static class SettingsCatalog
 
     private static readonly SettingField[] Fields =
     [
-        new("forecastModel", "Forecast", "Model", "", "word", 0, 0, [Experts.Auto, .. Experts.Switches, .. Experts.Aliases.Keys], "",
+        new("forecastModel", "Forecast", "Model", "", "word", 0, 0, [Experts.Auto, .. Experts.Choices, .. Experts.Aliases.Keys], "",
             "\"auto\" combines all models, weighted by their recent accuracy. Any other choice uses that model alone from the next forecast on, with the last value as its fallback.", false),
         Number("thresholdMillicores", "Planning", "Sharding threshold", "millicores", "number", 1, 1e6, "The planner offloads a shard whose predicted load score exceeds this value."),
         Number("comfortZone", "Planning", "Comfort zone", "of capacity", "ratio", 0.05, 1, "The planner offloads a node whose predicted utilisation exceeds this share of its capacity."),
@@ -93,7 +93,7 @@ internal static class SettingsCatalog
 
         if (values.ForecastModel != Experts.Auto && Experts.NumberOf(values.ForecastModel) is null)
         {
-            problems["forecastModel"] = [$"\"{values.ForecastModel}\" is not one of {Experts.Auto}, {string.Join(", ", Experts.Switches)}."];
+            problems["forecastModel"] = [$"\"{values.ForecastModel}\" is not one of {Experts.Auto}, {string.Join(", ", Experts.Choices)}."];
         }
 
         if (values.Windows.Count > MaxWindows || values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) is not null || Repeated(values.Windows.Select(w => w.Name)) is not null)

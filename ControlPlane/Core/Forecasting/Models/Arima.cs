@@ -7,9 +7,10 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// of the last days or weeks (what a seasonal moving average of order 1 expands to). Each is an <see cref="ArmaFit"/>; the one whose errors one step and half a day
 /// ahead were least of late speaks.
 /// </summary>
-/// <param name="transform">0 logarithmic, 1 linear.</param>
-internal sealed class Arima(int transform) : IExpert
+internal sealed class Arima : IExpert
 {
+    public const int Memory = Ways * Size;
+
     private const int Weeks = 4;
     private const int Ways = 3;
 
@@ -20,21 +21,21 @@ internal sealed class Arima(int transform) : IExpert
     private readonly Halving halving = new(1);
 
     /// <inheritdoc/>
-    public string Name => transform == 0 ? "ARIMA (log)" : "ARIMA";
+    public string Name => "ARIMA (log)";
 
     /// <inheritdoc/>
-    public string Switch => transform == 0 ? "arima" : "arima-linear";
+    public string Switch => "arima";
 
     /// <inheritdoc/>
     public bool Recallable => false;
 
     /// <inheritdoc/>
-    public int MemorySize(Cadence cadence) => Ways * Size;
+    public int MemorySize(Cadence cadence) => Memory;
 
     /// <inheritdoc/>
     public void Learn(Workspace work, SeriesState series, Span<float> memory, int i)
     {
-        var scale = work.Scales[transform];
+        var scale = work.Scales[Scale.Logarithmic];
         var d = series.Cadence.Day;
         var (forget, isDue) = (halving.Of(d), ArmaFit.IsDue(series, i));
         for (var way = 0; way < Ways; way++)
@@ -66,7 +67,7 @@ internal sealed class Arima(int transform) : IExpert
     /// <inheritdoc/>
     public void Project(Workspace work, SeriesState series, ReadOnlySpan<float> memory, int t, ReadOnlySpan<int> horizons, Span<double> into)
     {
-        var scale = work.Scales[transform];
+        var scale = work.Scales[Scale.Logarithmic];
         var d = series.Cadence.Day;
         var best = -1;
         for (var way = 0; way < Ways; way++)
@@ -89,7 +90,7 @@ internal sealed class Arima(int transform) : IExpert
         {
             var h = horizons[k];
             var z = into[k] + (best == 0 ? scale.Z[t] : Season(scale, best, d, t + (h <= season ? h : ((h - 1) % season) + 1)));
-            into[k] = series.ToValue(transform, z);
+            into[k] = series.ToValue(Scale.Logarithmic, z);
         }
     }
 

@@ -17,11 +17,10 @@ internal static class Experts
     /// <summary>The series' own cycles at the level of the last period.</summary>
     public const int Cycle = 16;
 
-    private const int LogRegression = 0, Regression = 1, LastWeek = 3, Median = 8, Smoothing = 9, Harmonic = 11, Autoregression = 13;
+    private const int Regression = 0, LastWeek = 3, Median = 8, Smoothing = 9, Harmonic = 11, Autoregression = 13;
 
-    /// <summary>The models that are combined by default. The others run only when they are forced.</summary>
-    public static readonly int[] Ensemble =
-        [LogRegression, Regression, Yesterday, LastWeek, Last, Profile, Median, Smoothing, Harmonic, Autoregression, Cycle];
+    /// <summary>The numbers of all models. The other numbers are <see cref="VacantSlot"/>s.</summary>
+    public static readonly int[] Ensemble = [Regression, Yesterday, LastWeek, Last, Profile, Median, Smoothing, Harmonic, Autoregression, Cycle];
 
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());
@@ -29,7 +28,14 @@ internal static class Experts
     /// <summary>Released switches without a model of their own, and the nearest one that there is.</summary>
     public static IReadOnlyDictionary<string, string> Aliases { get; } = new Dictionary<string, string>
     {
-        ["smoothing-0.05"] = "smoothing-0.2",
+        ["regression"] = "regression-log",
+        ["smoothing-0.5"] = "holt-winters",
+        ["smoothing-0.2"] = "holt-winters",
+        ["smoothing-0.05"] = "holt-winters",
+        ["theta"] = "holt-winters",
+        ["harmonic"] = "harmonic-log",
+        ["prophet"] = "harmonic-log",
+        ["arima-linear"] = "arima",
     };
 
     /// <summary>Number of experts.</summary>
@@ -56,25 +62,25 @@ internal static class Experts
     /// <summary>What the command line and the settings call them, by number.</summary>
     public static string[] Switches { get; } = [.. Patterns.Select(e => e.Switch)];
 
+    /// <summary>The switches of all models.</summary>
+    public static string[] Choices { get; } = Array.ConvertAll(Ensemble, model => Switches[model]);
+
     /// <summary>The number of a switch; null for <see cref="Auto"/> and for what is no switch.</summary>
     public static int? NumberOf(string word) =>
-        Array.IndexOf(Switches, Aliases.GetValueOrDefault(word, word)) is >= 0 and var number ? number : null;
+        Array.IndexOf(Choices, Aliases.GetValueOrDefault(word, word)) is >= 0 and var place ? Ensemble[place] : null;
 
     /// <summary>The models that are trained and scored. Skill needs the previous day, and the last value is the fallback.</summary>
     public static int[] Running(StreamOptions options) => [.. options.Ensemble.Union([Yesterday, Last, options.Forced ?? Last]).Order()];
 
     /// <summary>The experts of one thread.</summary>
-    public static IExpert[] Create(StreamOptions options)
-    {
-        var waves = HarmonicRegression.CreateWaves();
-        return
-        [
-            new ProfileRegression(0, options), new ProfileRegression(1, options), new Repetition(1, "seasonal naive (day)", "snaive-day"), new Repetition(7, "seasonal naive (week)", "snaive-week"),
-            new LastValue(), new ProfileLevel(), new FlatSmoothing(0.5), new FlatSmoothing(0.2), new DayMedian(),
-            new HoltWinters(), new Theta(), new HarmonicRegression(0, waves), new HarmonicRegression(1, waves), new Arima(0), new PiecewiseTrend(), new Arima(1),
-            new CycleLevel(),
-        ];
-    }
+    public static IExpert[] Create(StreamOptions options) =>
+    [
+        new ProfileRegression(options), new VacantSlot(0), new Repetition(1, "seasonal naive (day)", "snaive-day"),
+        new Repetition(7, "seasonal naive (week)", "snaive-week"), new LastValue(), new ProfileLevel(),
+        new VacantSlot(0, isRecallable: true), new VacantSlot(0, isRecallable: true), new DayMedian(), new HoltWinters(),
+        new VacantSlot(17), new HarmonicRegression(), new VacantSlot(HarmonicRegression.Memory), new Arima(), new VacantSlot(741),
+        new VacantSlot(Arima.Memory), new CycleLevel(),
+    ];
 
     /// <summary>Where each expert's numbers begin in a series' memory; the last element is its length.</summary>
     public static int[] MemoryAt(Cadence cadence)

@@ -6,10 +6,10 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// Dynamic harmonic regression: a recursive ridge over Fourier terms of day and week, forgetting by halves in ten days, and its errors are
 /// an <see cref="ArmaFit"/> of their own.
 /// </summary>
-/// <param name="transform">0 logarithmic, 1 linear.</param>
-/// <param name="waves">Terms of day and week, <see cref="CreateWaves"/>; may be shared within a thread.</param>
-internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
+internal sealed class HarmonicRegression : IExpert
 {
+    public const int Memory = Size + 2;
+
     private const int Daily = 8;
     private const int Weekly = 4;
     private const int Terms = 1 + (2 * (Daily + Weekly));
@@ -25,6 +25,7 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
     private const int Errors = Beta + Terms;
     private const int Size = Errors + ArmaFit.Size;
 
+    private readonly Waves waves = new(Daily, Weekly);
     private readonly float[] x = new float[Terms];
     private readonly double[] none = new double[Terms];
     private readonly double[] beta = new double[Terms];
@@ -34,25 +35,22 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
     private readonly Halving halving = new(HalfLifeDays);
     private readonly Halving batch = new(HalfLifeDays, Cadence.Batch);
 
-    /// <summary>The terms that the regression works with.</summary>
-    public static Waves CreateWaves() => new(Daily, Weekly);
+    /// <inheritdoc/>
+    public string Name => "harmonic regression (log)";
 
     /// <inheritdoc/>
-    public string Name => transform == 0 ? "harmonic regression (log)" : "harmonic regression";
-
-    /// <inheritdoc/>
-    public string Switch => transform == 0 ? "harmonic-log" : "harmonic";
+    public string Switch => "harmonic-log";
 
     /// <inheritdoc/>
     public bool Recallable => false;
 
     /// <inheritdoc/>
-    public int MemorySize(Cadence cadence) => Size + 2;
+    public int MemorySize(Cadence cadence) => Memory;
 
     /// <inheritdoc/>
     public void Learn(Workspace work, SeriesState series, Span<float> memory, int i)
     {
-        var z = work.Scales[transform].Z[i];
+        var z = work.Scales[Scale.Logarithmic].Z[i];
         var d = series.Cadence.Day;
         var terms = waves.At(series.Cadence, series.First + i);
         x[0] = 1;
@@ -92,7 +90,7 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
         ArmaFit.Forecast(memory[Errors..Size], horizons, isCumulative: false, into);
         for (var k = 0; k < horizons.Length; k++)
         {
-            into[k] = series.ToValue(transform, Predict(memory, waves.At(series.Cadence, series.First + t + horizons[k])) + into[k]);
+            into[k] = series.ToValue(Scale.Logarithmic, Predict(memory, waves.At(series.Cadence, series.First + t + horizons[k])) + into[k]);
         }
     }
 

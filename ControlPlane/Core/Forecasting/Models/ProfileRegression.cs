@@ -6,8 +6,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// Recursive ridge regression on newest values, levels and the profiles of day and week, one per horizon of the grid; in between the coefficients are linear in ln h.
 /// It is drawn to coefficients that were learnt over many series, forgets by halves in <see cref="StreamOptions.RidgeDays"/>, and gives wild values less weight (Huber).
 /// </summary>
-/// <param name="transform">0 logarithmic, 1 linear.</param>
-internal sealed class ProfileRegression(int transform, StreamOptions options) : IExpert
+internal sealed class ProfileRegression(StreamOptions options) : IExpert
 {
     private readonly float[] features = new float[Features.Count];
     private readonly RowBlock block = new();
@@ -18,10 +17,10 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
     private double[] priors = [];
 
     /// <inheritdoc/>
-    public string Name => transform == 0 ? "profile regression (log)" : "profile regression";
+    public string Name => "profile regression (log)";
 
     /// <inheritdoc/>
-    public string Switch => transform == 0 ? "regression-log" : "regression";
+    public string Switch => "regression-log";
 
     /// <inheritdoc/>
     public bool Recallable => false;
@@ -54,23 +53,22 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
 
         for (var g = 0; g < cadence.Grid.Length; g++)
         {
-            LearnBatches(work.Scales[transform], work.Known, series, g, i, (i - solved) / Cadence.Batch);
+            LearnBatches(work.Scales[Scale.Logarithmic], work.Known, series, g, i, (i - solved) / Cadence.Batch);
         }
     }
 
     /// <inheritdoc/>
     public void Project(Workspace work, SeriesState series, ReadOnlySpan<float> memory, int t, ReadOnlySpan<int> horizons, Span<double> into)
     {
-        var scale = work.Scales[transform];
-        var grid = series.Cadence.Grid.Length;
+        var scale = work.Scales[Scale.Logarithmic];
         Features.FillOrigin(scale, series.Cadence, t, features);
         for (var k = 0; k < horizons.Length; k++)
         {
             Features.FillTarget(scale, series.Cadence, t, horizons[k], features);
             var (low, share) = series.Cadence.Locate(horizons[k]);
-            var beta = series.Beta.AsSpan(((transform * grid) + low) * Features.Count);
+            var beta = series.Beta.AsSpan(low * Features.Count);
             var z = share > 0 ? ((1 - share) * Predict(beta)) + (share * Predict(beta[Features.Count..])) : Predict(beta);
-            into[k] = series.ToValue(transform, scale.DayMean[t] + z);
+            into[k] = series.ToValue(Scale.Logarithmic, scale.DayMean[t] + z);
         }
     }
 
@@ -89,10 +87,9 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
     {
         var cadence = series.Cadence;
         var h = cadence.Grid[g];
-        var at = (transform * cadence.Grid.Length) + g;
-        var gram = series.Gram.AsSpan(at * SeriesState.Packed, SeriesState.Packed);
-        var cross = series.Cross.AsSpan(at * Features.Count, Features.Count);
-        var beta = series.Beta.AsSpan(at * Features.Count, Features.Count);
+        var gram = series.Gram.AsSpan(g * SeriesState.Packed, SeriesState.Packed);
+        var cross = series.Cross.AsSpan(g * Features.Count, Features.Count);
+        var beta = series.Beta.AsSpan(g * Features.Count, Features.Count);
         var prior = priors.AsSpan(g * Features.Count, Features.Count);
         var first = (int)Math.Min(i + 1, Math.Max(i - (batches * Cadence.Batch) + 1, Math.Max(0, series.LearnFrom - series.First) + h));
         block.Resize(i + 1 - first);
@@ -100,7 +97,7 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
         var weights = block.Weights;
         block.Residuals(beta, weights);
         block.Residuals(prior, block.Target);
-        var (a, total, count, keep) = ((float)series.Huber[at], 0f, 0, forgetting.Of(cadence.Day));
+        var (a, total, count, keep) = ((float)series.Huber[g], 0f, 0, forgetting.Of(cadence.Day));
         for (int age = 0, k = weights.Length - 1; k >= 0; age++)
         {
             var weight = (float)forgotten.Of(keep, age);
@@ -120,7 +117,7 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
         }
 
         var slow = Math.Pow(sizes.Of(cadence.Day), batches);
-        series.Huber[at] = Math.Max(1e-4, (slow * a) + ((1 - slow) * total / count));
+        series.Huber[g] = Math.Max(1e-4, (slow * a) + ((1 - slow) * total / count));
         var full = options.RidgeDays * cadence.Day / Math.Log(2);
         var ridge = (options.Ridge * Math.Max(Ridge.Trace(gram, Features.Count) / Features.Count / full, 1e-4)) + 1e-8;
         Ridge.Solve(gram, cross, ridge, prior, beta);
@@ -132,7 +129,7 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
         priors = new double[cadence.Grid.Length * Features.Count];
         for (var g = 0; g < cadence.Grid.Length; g++)
         {
-            Prior.At(cadence, transform, cadence.Grid[g], priors.AsSpan(g * Features.Count, Features.Count));
+            Prior.At(cadence, cadence.Grid[g], priors.AsSpan(g * Features.Count, Features.Count));
         }
     }
 }

@@ -6,20 +6,17 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 /// </summary>
 internal static class Prior
 {
-    /// <summary>Fills [transform][grid][feature].</summary>
+    /// <summary>Fills [grid][feature].</summary>
     public static void Fill(Cadence cadence, Span<double> beta)
     {
-        for (var transform = 0; transform < SeriesState.Transforms; transform++)
+        for (var g = 0; g < cadence.Grid.Length; g++)
         {
-            for (var g = 0; g < cadence.Grid.Length; g++)
-            {
-                At(cadence, transform, cadence.Grid[g], beta.Slice(((transform * cadence.Grid.Length) + g) * Features.Count, Features.Count));
-            }
+            At(cadence, cadence.Grid[g], beta.Slice(g * Features.Count, Features.Count));
         }
     }
 
     /// <summary>Coefficients for one horizon.</summary>
-    public static void At(Cadence cadence, int transform, int horizon, Span<double> beta)
+    public static void At(Cadence cadence, int horizon, Span<double> beta)
     {
         var rows = PriorTable.Rows;
         var day = 0;
@@ -37,7 +34,7 @@ internal static class Prior
         int low = 0, high = 0;
         foreach (var row in rows)
         {
-            if (row.Transform != transform || row.Day != day)
+            if (row.Day != day)
             {
                 continue;
             }

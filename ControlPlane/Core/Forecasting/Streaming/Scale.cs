@@ -3,6 +3,9 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 /// <summary>Working arrays of one transform over the values that are kept, index 0 the oldest. Reused from series to series; holds nothing between two calls.</summary>
 internal sealed class Scale
 {
+    /// <summary>The index of the logarithmic scale in <see cref="Workspace.Scales"/>.</summary>
+    public const int Logarithmic = 0;
+
     /// <summary>Standardised values.</summary>
     public float[] Z { get; private set; } = [];
 

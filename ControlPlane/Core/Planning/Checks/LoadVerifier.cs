@@ -32,10 +32,13 @@ internal static class LoadVerifier
             }
         }
 
-        double MinutesOver(IEnumerable<Load> all) =>
+        double MinutesOver(List<Load> all) =>
             steps.Where(k => all.Any(load => load.Scores[k] > load.Limit)).Sum(k => board.Field.SpanMinutes[k]);
 
-        var (without, with) = (MinutesOver(loads.Select(l => l.Before)), MinutesOver(loads.Select(l => l.After)));
+        // The figures are of the likely load, unless the plan is for a risk.
+        var shown = result.Findings is [{ Kind: FindingKind.Risk }, ..] || board.Outlook.Likely is not { } likely
+            ? input : input with { Scores = board with { Outlook = likely.Value, Quantile = 0.5 } };
+        var (without, with) = (MinutesOver([.. Loads(shown, null, steps)]), MinutesOver([.. Loads(shown, plan, steps)]));
         if (Math.Abs(result.Figures.MinutesOverBefore - without) > 0.01 || Math.Abs(result.Figures.MinutesOverAfter - with) > 0.01)
         {
             yield return $"minutes over the limits are {without:0} and {with:0}, but the figures differ";

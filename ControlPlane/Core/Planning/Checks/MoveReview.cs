@@ -141,8 +141,8 @@ internal static class MoveReview
         var source = without.Model.SourcesOf(change).MaxBy(subject => without.Peak(subject, steps) / subject.Limit)!;
         var peak = $"{Words.Figure(source, without.Peak(source, steps))} ({Words.Limit(source)})";
         return without.Peak(source, steps) > source.Limit
-            ? $"it no longer relieves {source.Name}, which is predicted to reach {peak}"
-            : $"{source.Name} is now predicted to reach only {peak}";
+            ? $"it no longer relieves {source.Name}, which may reach {peak}"
+            : $"{source.Name} is now predicted to reach at most {peak}";
     }
 
     private static string WhyHarmful(Valuation after, Unit unit)

@@ -22,6 +22,7 @@ internal static class Diagnosis
             .GroupBy(s => (s.Resource, Shard: MainShard(before.Peak(s, steps) > s.Limit ? before : after, s, steps)))
             .Select(cause => cause.MaxBy(subject => (subject.IsNode, Severity(subject)))!)
             .OrderByDescending(subject => Benefit.IsRelieved(after, subject, steps))
+            .ThenByDescending(subject => FirstLikely(before, subject, steps) >= 0)
             .ThenByDescending(subject => before.IsHot(subject, steps))
             .ThenBy(subject => (uint)before.FirstOver(subject)).ThenByDescending(Severity).ToList();
         var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit)
@@ -42,8 +43,46 @@ internal static class Diagnosis
         FindingKind.SplitGroups, SubjectKind.Cluster, "", FindingResource.Network, after.Model.Input.Now, after.Model.Input.Now, 0,
         Benefit.CrossShardRate(after.Baseline), Benefit.CrossShardRate(after), FindingBasis.Measured);
 
-    /// <summary>One subject's peak without and with the changes.</summary>
+    /// <summary>One subject's likely peak without and with the changes. An overload that is not likely is a risk.</summary>
     public static PlanFinding Of(Evaluation after, Subject subject, int steps)
+    {
+        var (byScore, likely) = (OfScores(after, subject, steps), after.WithoutMargin);
+        if (likely == after || subject.Resource is not null)
+        {
+            return byScore;
+        }
+
+        var (own, first) = (likely.Model.Subjects[subject.Index], FirstLikely(after.Baseline, subject, steps));
+        var finding = OfScores(likely, own, steps);
+        var isMeasured = byScore.Basis == FindingBasis.Measured || byScore.Kind == FindingKind.Saturation;
+        if (first < 0 && !isMeasured && byScore.Before > byScore.Limit)
+        {
+            return byScore with { Kind = FindingKind.Risk, Likely = finding.Before };
+        }
+
+        var range = Likelihood.RangeOf(likely.Baseline.SumOf(own), likely.Baseline.PeakStep(own, steps), after.Baseline.Peak(subject, steps));
+        return finding with
+        {
+            Kind = isMeasured ? byScore.Kind : finding.Kind,
+            Basis = isMeasured ? byScore.Basis : finding.Basis,
+            At = isMeasured || first < 0 ? byScore.At : likely.Model.Field.Starts[first],
+            Range = range.High - range.Low < 1e-6 ? null : range.In(subject.IsNode && subject.Capacity > 0 ? subject.Capacity : 1),
+        };
+    }
+
+    /// <summary>Whether a subject carries one of the segments that the plan was asked for.</summary>
+    public static bool IsAsked(Evaluation placement, Subject subject) => placement.Model.Input.Only is not { } only
+        || only.Any(segment => placement.Model.ShardsOf(subject).Contains(placement.OwnerOf(segment.Value)));
+
+    private static int FirstLikely(Evaluation placement, Subject subject, int steps)
+    {
+        var isOverNow = placement.Model.Input.Scores.OverNow.Contains(subject.Name);
+        var likely = placement.WithoutMargin;
+        var first = Likelihood.FirstOver(likely.SumOf(likely.Model.Subjects[subject.Index]), subject.Limit, isOverNow);
+        return first < steps ? first : -1;
+    }
+
+    private static PlanFinding OfScores(Evaluation after, Subject subject, int steps)
     {
         var (before, model, board) = (after.Baseline, after.Model, after.Model.Input.Scores);
         var unit = subject.IsNode && subject.Capacity > 0 ? subject.Capacity : 1;
@@ -67,10 +106,6 @@ internal static class Diagnosis
                     course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,
         };
     }
-
-    /// <summary>Whether a subject carries one of the segments that the plan was asked for.</summary>
-    public static bool IsAsked(Evaluation placement, Subject subject) => placement.Model.Input.Only is not { } only
-        || only.Any(segment => placement.Model.ShardsOf(subject).Contains(placement.OwnerOf(segment.Value)));
 
     private static FindingResource ResourceOf(NodeResource? resource) => resource switch
     {
@@ -97,11 +132,21 @@ internal static class Diagnosis
             return null;
         }
 
-        var limit = Math.Min(subject.Limit, board.ThresholdMillicores);
-        var hottest = after.CarriedBy(subject).Where(c => c.Role == LoadRole.Lead).Select(c => board.Segments[c.Segment])
-            .MaxBy(s => s.Peak);
-        return hottest is null || hottest.Peak <= limit ? null : new PlanFinding(
-            FindingKind.HotSegment, SubjectKind.Segment, hottest.Segment.ToString(), FindingResource.Cpu, hottest.PeakAt, hottest.PeakAt,
-            limit, hottest.Peak, hottest.Peak, Of(after, subject, steps).Basis);
+        // The advice to change an application needs a measurement or a likely forecast.
+        var (limit, field) = (Math.Min(subject.Limit, board.ThresholdMillicores), after.WithoutMargin.Model.Field);
+        var hottest = after.CarriedBy(subject).Where(held => held.Role == LoadRole.Lead && board.Segments[held.Segment].Peak > limit)
+            .Select(held => (Score: board.Segments[held.Segment], Sum: LoadSum.Of(field, LoadRole.Lead, [held.Segment])))
+            .Where(segment => Likelihood.FirstOver(segment.Sum, limit, segment.Score.Now > limit) >= 0)
+            .Select(segment => (segment.Score.Segment, Loads: segment.Sum.Means.ToArray())).ToList();
+        if (hottest.Count == 0)
+        {
+            return null;
+        }
+
+        var (id, loads) = hottest.MaxBy(segment => segment.Loads.Max());
+        var peak = Scorer.PeakStep(loads, loads.Length);
+        return new PlanFinding(
+            FindingKind.HotSegment, SubjectKind.Segment, id.ToString(), FindingResource.Cpu, field.Starts[peak], field.Starts[peak], limit,
+            loads[peak], loads[peak], Of(after, subject, steps).Basis);
     }
 }

@@ -14,8 +14,13 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
     private readonly ClusterModel model = after.Model;
     private readonly PlanningInput input = after.Model.Input;
 
+    /// <inheritdoc cref="Diagnosis.Overloads"/>
+    public IReadOnlyList<PlanFinding> Overloads { get; } = Diagnosis.Overloads(after, steps);
+
     /// <param name="revise">Replaces the cause that the outlook gives an action.</param>
-    public PlanningResult WithPlan(string kind, Schedule schedule, Func<Change, ActionCause, ActionCause>? revise = null)
+    /// <param name="findings">Replace the overloads of the outlook.</param>
+    public PlanningResult WithPlan(
+        string kind, Schedule schedule, Func<Change, ActionCause, ActionCause>? revise = null, IReadOnlyList<PlanFinding>? findings = null)
     {
         List<Change> transfers = [.. after.Changes.Where(change => change.IsTransfer)];
         List<Change> moves = [.. after.Changes.Where(change => !change.IsTransfer)];
@@ -43,14 +48,16 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
             ]);
         List<Change> actions = [.. moves, .. transfers];
         revise ??= (_, cause) => cause;
-        return Result(plan, schedule) with { Causes = [.. actions.Select(action => revise(action, CauseOf(action, actions, rules)))] };
+        var causes = actions.Select(action => revise(action, CauseOf(action, actions, rules)));
+        return Result(plan, schedule, findings ?? Overloads) with { Causes = [.. causes] };
     }
 
     /// <param name="attempt">The best placement that the search found.</param>
     public PlanningResult WithoutPlan(Evaluation attempt)
     {
-        var result = Result(null, null);
-        var isHot = before.HotSpots(steps).Any(subject => Diagnosis.IsAsked(before, subject));
+        var result = Result(null, null, Overloads);
+        var isHot = before.HotSpots(steps).Any(subject => Diagnosis.IsAsked(before, subject))
+            && result.Findings.Any(finding => finding.Kind != FindingKind.Risk);
         return result with
         {
             Findings = result.Findings.Count > 0 || Diagnosis.Busiest(before, steps) is not { } busiest ? result.Findings : [busiest],
@@ -61,20 +68,23 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         };
     }
 
-    private PlanningResult Result(Plan? plan, Schedule? schedule)
+    private PlanningResult Result(Plan? plan, Schedule? schedule, IReadOnlyList<PlanFinding> findings)
     {
-        var findings = Diagnosis.Overloads(after, steps);
+        // Only the load scores show a risk. All other figures are of the likely load.
+        var with = findings is [{ Kind: FindingKind.Risk }, ..] ? after : after.WithoutMargin;
+        var without = with.Baseline;
         var end = steps < model.Field.StepCount ? model.Field.Starts[steps] : (DateTimeOffset?)null;
         var figures = new PlanFigures(
-            plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(before, steps),
-            Benefit.Imbalance(after, steps),
-            Benefit.MinutesOver(before, steps), Benefit.MinutesOver(after, steps), Benefit.Minutes(after, steps), Confidence(),
+            plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(without, steps),
+            Benefit.Imbalance(with, steps),
+            Benefit.MinutesOver(without, steps), Benefit.MinutesOver(with, steps), Benefit.Minutes(after, steps), Confidence(),
             schedule is null ? findings.Min(finding => (DateTimeOffset?)finding.At) : schedule.Deadline, schedule?.LatestStart,
             schedule?.Starts.Values.Min());
         var shards = model.Subjects.Take(model.ShardCount)
-            .Select(s => new ShardEffect(ShardIdOf(s.Owner), before.Peak(s, steps), after.Peak(s, steps)));
+            .Select(s => new ShardEffect(ShardIdOf(s.Owner), without.Peak(s, steps), with.Peak(s, steps)));
+        var nodes = model.Resources.Select(resources => EffectOn(resources, with));
         var ahead = end ?? (input.Scores.Reactive is null ? input.Now + Planner.Near : input.Now + model.Field.Spans[0]);
-        return new PlanningResult(plan, input.Scores.Reactive, figures, [.. shards], [.. model.Resources.Select(EffectOn)])
+        return new PlanningResult(plan, input.Scores.Reactive, figures, [.. shards], [.. nodes])
         {
             Findings = findings,
             PlannedUntil = end,
@@ -85,10 +95,10 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         };
     }
 
-    private NodeRatioEffect EffectOn(Subject[] resources)
+    private NodeRatioEffect EffectOn(Subject[] resources, Evaluation shown)
     {
         (double, double) Ratios(Subject subject) => subject.Capacity > 0
-            ? (before.Peak(subject, steps) / subject.Capacity, after.Peak(subject, steps) / subject.Capacity)
+            ? (shown.Baseline.Peak(subject, steps) / subject.Capacity, shown.Peak(subject, steps) / subject.Capacity)
             : (double.NaN, double.NaN);
 
         var (without, with) = Ratios(resources[0]);

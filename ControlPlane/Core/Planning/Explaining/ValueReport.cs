@@ -34,13 +34,14 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
             schedule = schedule with { Starts = Schedule.At(after, input.Now).Starts };
         }
 
-        var result = new PlanReport(after, steps, options).WithPlan(kind, schedule, isForPast ? PastCause : null);
+        var report = new PlanReport(after, steps, options);
+        var result = report.WithPlan(kind, schedule, isForPast ? PastCause : null, Findings(report.Overloads, main));
         var figures = result.Figures with
         {
             GainMinutes = easings.Select(easing => easing.Minutes).DefaultIfEmpty().Max(),
             Confidence = isCertain && (input.Episodes is not null || isForPast) ? 1 : result.Figures.Confidence,
         };
-        return result with { Findings = Findings(result.Findings, main), Figures = figures, Value = found.Value };
+        return result with { Figures = figures, Value = found.Value };
     }
 
     private bool PaysBy(params ScenarioKind[] kinds) =>
@@ -82,12 +83,14 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
         var unit = subject.IsNode ? subject.Limit / subject.Capacity : subject.Limit;
         var finding = Diagnosis.Of(after, subject, 1) with
         {
-            Kind = FindingKind.Overload,
+            Kind = easing.Set.Kind == ScenarioKind.Forecast && subject.Resource is null ? FindingKind.Risk : FindingKind.Overload,
             At = at,
             PeakAt = at,
             Before = unit * easing.Before,
             After = unit * easing.After,
             Measured = null,
+            Range = null,
+            Likely = null,
             Basis = easing.Set.Kind == ScenarioKind.Present ? FindingBasis.Measured : FindingBasis.Forecast,
         };
         return easing.Set.Kind != ScenarioKind.History ? finding

@@ -19,6 +19,9 @@ internal sealed class Evaluation
     // Per shard: the load on its leader and on a follower, for each resource.
     private readonly (LoadSum Lead, LoadSum Follow)[]?[] shardLoads;
 
+    private Evaluation? likelyBaseline;
+    private Evaluation? likely;
+
     private Evaluation(ClusterModel model)
     {
         (Model, Baseline, owners, leaders) = (model, this, model.Owners, model.Leaders);
@@ -50,6 +53,21 @@ internal sealed class Evaluation
 
     /// <summary>The size of the segments that the changes move.</summary>
     public long BytesCopied { get; private set; }
+
+    /// <summary>The same placement under <see cref="Outlook.Likely"/>. Its subjects have the same indexes.</summary>
+    public Evaluation WithoutMargin
+    {
+        get
+        {
+            if (Model.Input.Scores is not { Outlook.Likely: { } outlook } board)
+            {
+                return this;
+            }
+
+            Baseline.likelyBaseline ??= Of(Model.Input with { Scores = board with { Outlook = outlook.Value } });
+            return likely ??= Baseline.likelyBaseline.With(Changes);
+        }
+    }
 
     /// <summary>The placement of an input, with the moves and transfers under way counted as done.</summary>
     public static Evaluation Of(PlanningInput input) => new(new ClusterModel(input));

@@ -107,7 +107,7 @@ internal static class ReplacementSearch
         var zone = best.Member.Zone.Length == 0 ? "" : best.BringsZone ? $" It is in zone {best.Member.Zone}, where {shard.Id} has no other replica." : $" It shares zone {best.Member.Zone} with another replica, because no other zone has room.";
         var load = double.IsNaN(best.Ratio) ? "" : best.Ratio > limit
             ? $" and would reach {Words.Percent(best.Ratio)} of its CPU (comfort zone {Words.Percent(limit)}), but no node is better and redundancy comes first"
-            : $" and is predicted to reach {Words.Percent(best.Ratio)} of its CPU";
+            : $" and is predicted to reach at most {Words.Percent(best.Ratio)} of its CPU";
         return string.Create(CultureInfo.InvariantCulture, $"{without} Target {best.Member.Name} holds {best.Held} {(best.Held == 1 ? "replica" : "replicas")}{load}.{zone}");
     }
 

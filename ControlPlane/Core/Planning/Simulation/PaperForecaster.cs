@@ -86,6 +86,7 @@ internal sealed class PaperForecaster
             Frame = frame.WithAll(Steps),
             Risk = forecast.Risk with { Sd = Steps(forecast.Risk.Sd), Loadings = [.. forecast.Risk.Loadings.Select(Steps)] },
             Path = [.. forecast.Path.Select((column, k) => Scale(column, announced.FactorOf(frame.Starts[0] + (k * bucket), bucket)))],
+            MeanPath = [],
         };
     }
 

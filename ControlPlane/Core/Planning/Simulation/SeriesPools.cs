@@ -83,6 +83,6 @@ internal sealed class SeriesPools
             return (float)(shares[s] * Math.Sqrt(common + own));
         }).ToArray()).ToArray();
         var frame = made.Frame.With(Shared) with { Models = [.. poolOf.Select(p => made.Frame.Models[p])], Errors = [.. poolOf.Select(p => made.Frame.Errors[p])] };
-        return made with { Frame = frame, Path = All(made.Path), Risk = new ForecastRisk(sd, loadings) { Upper = made.Risk.Upper }, Coverage = [.. poolOf.Select(p => made.Coverage[p])] };
+        return made with { Frame = frame, Path = All(made.Path), MeanPath = [], Risk = new ForecastRisk(sd, loadings) { Upper = made.Risk.Upper }, Coverage = [.. poolOf.Select(p => made.Coverage[p])] };
     }
 }

@@ -46,6 +46,7 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
         }
 
         var when = shard.CrossesAt > now ? $" at {zone.When(shard.CrossesAt, now)}" : " shortly";
-        return new(shard, "is predicted to exceed its", $"{limit}{when}, peak {peak}{(at == when ? "" : at)}", $"peak {peak}{at}");
+        var range = FindingText.Of(shard.Range, terms.Load) is { } span ? $" (range {span})" : "";
+        return new(shard, "is predicted to exceed its", $"{limit}{when}, peak {peak}{(at == when ? "" : at)}{range}", $"peak {peak}{at}");
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Sharding.Approval;
@@ -41,7 +42,7 @@ internal sealed class PlanReasons(ClusterTerms terms)
     // The chart shows the latest forecast. The figures of a plan that has started do not follow it.
     private PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
     {
-        var proposed = new PlanReasonRow("Predicted peak", Value(spot, spot.Before), Value(spot, spot.After));
+        var proposed = new PlanReasonRow(IsForRisk(plan) ? "Possible peak" : "Predicted peak", Value(spot, spot.Before), Value(spot, spot.After));
         var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
         return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
             : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]
@@ -51,9 +52,17 @@ internal sealed class PlanReasons(ClusterTerms terms)
 
     private static string Prediction(PlanSummary plan, PlanHotSpot spot, string limit)
     {
-        var predicted = plan.Overdue || plan.State.IsEnded() ? "was predicted" : "is predicted";
+        var isPast = plan.Overdue || plan.State.IsEnded();
+        if (plan.Findings.Any(finding => finding.Kind == FindingKind.Risk && finding.Subject == spot.Name) || IsForRisk(plan))
+        {
+            return $"{spot.Name} {(isPast ? "was" : "is")} at risk of exceeding {limit}";
+        }
+
+        var predicted = isPast ? "was predicted" : "is predicted";
         return $"{spot.Name} {predicted} to exceed {limit}{(spot.Before > spot.Limit ? "" : " with this plan")}";
     }
+
+    private static bool IsForRisk(PlanSummary plan) => plan.Findings is [{ Kind: FindingKind.Risk }, ..];
 
     private string Outcome(PlanHotSpot spot, List<TimelinePoint> since, string limit, bool isOver)
     {

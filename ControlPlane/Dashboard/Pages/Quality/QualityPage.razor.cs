@@ -21,7 +21,7 @@ public sealed partial class QualityPage
     /// <summary>Hours that must have been compared before anything is said of them: of less a skill is chance.</summary>
     private const int LeastHours = 6;
     private static readonly string[] Ranges = ["24h", "7d", "4w"];
-    private static readonly string[] Models = [Experts.Auto, .. Experts.Names.Select(ModelWords.Of)];
+    private static readonly string[] Models = [Experts.Auto, .. Experts.Ensemble.Select(model => ModelWords.Of(Experts.Names[model]))];
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
 
     private ForecastFrame? frame;
@@ -233,7 +233,7 @@ public sealed partial class QualityPage
     {
         var (view, number) = (Settings.Current(), Array.IndexOf(Models, model) - 1);
         var outcome = await Settings.SaveAsync(
-            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Switches[number] }, view.Etag, UserName, "model changed on the Forecast quality page", Gone);
+            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Choices[number] }, view.Etag, UserName, "model changed on the Forecast quality page", Gone);
         Snackbar.Add(!outcome.Done ? outcome.Detail : number < 0 ? "Forecasts use the ensemble again" : $"Forecasts use only {model} until you reset the model to auto", outcome.Done ? Severity.Normal : Severity.Warning);
         if (outcome.Done)
         {

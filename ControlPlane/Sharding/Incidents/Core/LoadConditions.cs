@@ -120,31 +120,31 @@ internal sealed class LoadConditions(
             yield break;
         }
 
-        var ahead = board.Sustained();
-        var shards = ahead.Shards.Where(shard => shard.Peak > Far * board.ThresholdMillicores);
-        var nodes = ahead.Nodes.Zip(ahead.Members, (score, member) => (Score: score, member.Member.Name))
-            .Where(node => node.Score.PeakRatio > Far * board.ComfortZone);
-
-        var likely = LikelyOverloads.Of(ahead);
-        foreach (var (score, name) in nodes.Where(node => likely.Contains(node.Name)))
+        var ahead = board.Sustained().Likely();
+        var shards = ahead.Shards.Where(shard => (shard.Range?.High ?? shard.Peak) > Far * board.ThresholdMillicores);
+        var nodes = ahead.Nodes.Zip(ahead.Members, (score, member) => (Score: score, member.Member))
+            .Where(node => (node.Score.Range?.High ?? node.Score.Peak) > Far * board.ComfortZone * node.Member.Capacity.CpuMillicores);
+        foreach (var (score, name) in nodes.Where(node => node.Score.CrossesAt is not null).Select(node => (node.Score, node.Member.Name)))
         {
             yield return Of(name, name, $"{Label(name)} is predicted to exceed its CPU comfort zone", score.CrossesAt);
         }
 
-        foreach (var shard in shards.Where(shard => likely.Contains(shard.Shard.ToString())))
+        foreach (var shard in shards.Where(shard => shard.CrossesAt is not null))
         {
             var title = $"{Label(shard.Shard)} is predicted to exceed its {Threshold()}";
             yield return Of(LeaderOf(shard.Shard), shard.Shard.ToString(), title, shard.CrossesAt);
         }
 
         Condition Of(string server, string name, string title, DateTimeOffset? at) =>
-            ConditionTable.OverloadPredicted.On(server, title, NoPlan) with
+            ConditionTable.OverloadPredicted.On(server, title, RemedyOf(name)) with
             {
                 Instance = name,
                 Page = Plans,
                 DueAt = at,
             };
     }
+
+    private string RemedyOf(string name) => relief.Precaution(name) is { } plan ? $"Plan {plan.Id[..4]} relieves it, and needs approval." : NoPlan;
 
     private IEnumerable<Condition> OfGrowth()
     {

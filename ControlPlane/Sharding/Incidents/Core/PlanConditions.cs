@@ -97,7 +97,7 @@ internal static class PlanConditions
 
     public static Condition? OfShortage(CapacityReport? report)
     {
-        if (report is not { IsShort: true })
+        if (report is not { IsShort: true, IsRisk: false })
         {
             return null;
         }

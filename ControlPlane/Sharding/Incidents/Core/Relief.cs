@@ -14,12 +14,18 @@ internal sealed record Relief(IReadOnlyList<StoredPlan> Plans, FleetState State,
     /// <summary>When a scale-out that is planned for later starts; null if there is none.</summary>
     public DateTimeOffset? GrowthAt { get; init; }
 
+    /// <summary>Proposed plans that have told no one of themselves, since no overload was likely when they were made.</summary>
+    public IReadOnlyList<StoredPlan> Precautions { get; init; } = [];
+
     public bool IsGrowing => Plans.Any(plan => IsUnderWay(plan) && Grows(plan));
 
     /// <summary>The plan that is relieving it now; otherwise null.</summary>
     /// <param name="name">A node or a shard.</param>
     public StoredPlan? Running(string name, FindingResource resource) =>
         Plans.FirstOrDefault(plan => plan.State != PlanState.Done && IsUnderWay(plan) && Relieves(plan, name, resource));
+
+    /// <summary>The precaution that would relieve its CPU; otherwise null.</summary>
+    public StoredPlan? Precaution(string name) => Precautions.FirstOrDefault(plan => Relieves(plan, name, FindingResource.Cpu));
 
     /// <summary>A plan covers it, though that may wait for its time or for approval.</summary>
     /// <param name="dueAt">When the overload begins. A plan that ends before then leaves it to the next plan.</param>

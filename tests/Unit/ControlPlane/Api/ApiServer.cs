@@ -80,7 +80,7 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<IPlanDesk>(World.Desk).AddSingleton<IPlanBench>(World.Desk).AddSingleton<ISettingsDesk>(World.SettingsDesk).AddSingleton<IRolloutDesk>(new RolloutDesk(World.Fleet, World.Gates, World.Audit)).AddSingleton<IImportDesk>(Imports)
             .AddSingleton<IQualityReader>(new FakeQuality()).AddSingleton<IPatternQueries>(new FakePatterns()).AddSingleton<ISeasonQueries>(new SeasonReader(Cluster, TimeProvider.System)).AddSingleton<IScoreQueries>(new FakeScores())
             .AddSingleton<IEventDesk>(new EventDesk(World.Database, World.Audit, World.Database.Folder, TimeProvider.System));
-        builder.Services.AddSingleton<IPromises>(World.Promises);
+        builder.Services.AddSingleton<IPromises>(World.Promises).AddSingleton<IOverloadRecord>(new FakeOverloadRecord());
         builder.Services.AddSingleton<ICourseDesk>(new CourseDesk(World.Inputs, World.Settings, World.Real, Microsoft.Extensions.Logging.Abstractions.NullLogger<CourseDesk>.Instance));
         builder.Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster)
             .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons())

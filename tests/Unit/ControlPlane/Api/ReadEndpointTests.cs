@@ -19,7 +19,7 @@ public sealed class ReadEndpointTests(ApiServer server) : IClassFixture<ApiServe
         var summary = await server.SendAsync("GET", "/api/v1/cluster", Roles.Viewer);
 
         var cpu = nodes.Body[0].GetProperty("dimensions")[0];
-        Assert.Equal("""{"name":"cpu","now":0.5,"peak":null,"peakAt":null,"peakAfterPlan":null,"comfortZone":0.7,"perStep":[],"fullAt":null,"evicts":false}""", cpu.GetRawText());
+        Assert.Equal("""{"name":"cpu","now":0.5,"peak":null,"peakAt":null,"peakAfterPlan":null,"comfortZone":0.7,"perStep":[],"range":null,"riskAt":null,"fullAt":null,"evicts":false}""", cpu.GetRawText());
         Assert.Equal("[null]", nodes.Body[0].GetProperty("cpuPeaks").GetRawText());
         Assert.Equal("""["s-01"]""", nodes.Body[0].GetProperty("leads").GetRawText());
         Assert.Equal(JsonValueKind.Null, summary.Body.GetProperty("copyBytesPerSecond").ValueKind);

@@ -7,7 +7,7 @@ public sealed class ModelWordsTests
 {
     /// <summary>The model picker finds a model by its display name.</summary>
     [Fact]
-    public void No_two_models_share_a_name() => Assert.Distinct(Experts.Names.Select(ModelWords.Of));
+    public void No_two_models_share_a_name() => Assert.Distinct(Experts.Ensemble.Select(model => ModelWords.Of(Experts.Names[model])));
 
     [Theory]
     [InlineData("smoothing 0.3", "Exponential smoothing (α = 0.3)")]

@@ -78,11 +78,11 @@ public sealed class ForecastEngineTests
         string ModelNow() => ForecastEngine.Run(fleet, LoadMetric.Cpu, input.Events, CancellationToken.None).Frame.Models[0];
         var combined = ModelNow();
 
-        options.Forced = Experts.NumberOf("theta");
-        Assert.StartsWith("Theta", ModelNow(), StringComparison.Ordinal);
+        options.Forced = Experts.NumberOf("holt-winters");
+        Assert.StartsWith("damped Holt-Winters", ModelNow(), StringComparison.Ordinal);
         options.Forced = Experts.NumberOf(Experts.Auto);
         Assert.Equal(combined, ModelNow());
-        Assert.DoesNotContain("Theta 100", combined, StringComparison.Ordinal);
+        Assert.NotEqual("damped Holt-Winters", combined);
     }
 
     [Fact]

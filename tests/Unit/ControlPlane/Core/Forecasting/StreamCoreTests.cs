@@ -79,22 +79,26 @@ public sealed class StreamCoreTests
     }
 
     [Fact]
-    public void Trend_and_seasons_are_fitted_up_to_the_newest_value()
+    public void Saved_states_keep_their_layout()
     {
-        // Load has doubled an hour ago.
-        var before = Histories.Of((10 * Day) + (Day / 24), _ => 100, 0.05, 4);
-        var after = before.Select((value, i) => i < 10 * Day ? value : 2 * value).ToArray();
-        double Next(float[] history)
-        {
-            var (state, work, expert, next) = (State(history), new Workspace(), new PiecewiseTrend(), new double[1]);
-            new StreamCore(new StreamOptions { Forced = Experts.NumberOf(expert.Switch) }).Fit(state);
-            work.Load(state);
-            expert.Project(work, state, state.MemoryOf(Experts.NumberOf(expert.Switch)!.Value), state.Length - 1, [1], next);
-            return next[0];
-        }
+        var starts = Experts.MemoryAt(Cadence.Of(300, Day));
 
-        Assert.InRange(Next(after) - Next(before), 2, 100);
+        Assert.Equal([17, 419, 419, 135, 741, 135, 0], starts[11..].Zip(starts[10..], (next, start) => next - start));
+        Assert.Equal(0, starts[9]);
+        Assert.Equal([0, 1, -1, -1, -1, -1, -1, -1, -1, 2, 3, 4, 5, 6, 7, 8, -1], Experts.IssuedAt);
     }
+
+    [Theory]
+    [InlineData("prophet", "harmonic-log")]
+    [InlineData("theta", "holt-winters")]
+    [InlineData("smoothing-0.5", "holt-winters")]
+    [InlineData("regression", "regression-log")]
+    [InlineData("arima-linear", "arima")]
+    public void A_released_name_selects_the_nearest_model(string released, string model) =>
+        Assert.Equal(model, Experts.Switches[Experts.NumberOf(released)!.Value]);
+
+    [Fact]
+    public void No_name_selects_a_vacant_slot() => Assert.Null(Experts.NumberOf(""));
 
     [Fact]
     public void A_series_of_some_hours_is_not_believed_to_reach_many_times_what_it_ever_was()

@@ -90,7 +90,7 @@ public sealed class PlannerTests
         var result = Run(new ClusterCase { Spread = spread, Correlation = 1 }.With(1, 45, 45).With(2, 10).Plan());
 
         Assert.Equal(moves, result.Plan is not null);
-        Assert.Equal(!moves, result.Reason.Contains("too slight or uncertain", StringComparison.Ordinal));
+        Assert.Equal(!moves, result.Reason.Contains("No plan pays for that risk", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class RolloutReviewTests : RolloutCase
         var (_, ended) = await RunAsync(Planner.Reactive, first: 270, second: 10);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
-        Assert.Equal("not needed: s-01 is now predicted to reach only 180 millicores (threshold 250)", ended.Moves[1].Outcome);
+        Assert.Equal("not needed: s-01 is now predicted to reach at most 180 millicores (threshold 250)", ended.Moves[1].Outcome);
     }
 
     [Fact]

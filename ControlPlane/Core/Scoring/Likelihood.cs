@@ -1,0 +1,37 @@
+namespace ShardConsole.ControlPlane.Core.Scoring;
+
+/// <summary>Tells a predicted overload from a mere risk. Pages, plans and incidents all ask it.</summary>
+internal static class Likelihood
+{
+    /// <summary>
+    /// The first step in which the load exceeds the limit by its standard error, which is a chance of five in six; otherwise -1.
+    /// </summary>
+    /// <param name="sum">Of the <see cref="Outlook.Likely"/> field.</param>
+    /// <param name="isOverNow">The overload is measured, so its beginning is not in doubt.</param>
+    public static int FirstOver(LoadSum sum, double limit, bool isOverNow)
+    {
+        var steps = Enumerable.Range(0, sum.Means.Length).Where(step => sum.Mean(step) > limit).ToList();
+        if (steps.Count == 0 || (isOverNow && steps[0] == 0))
+        {
+            return steps.FirstOrDefault(-1);
+        }
+
+        // A burst's height is much less certain than the errors of the steps around it suggest. A step without any error is measured.
+        var all = Enumerable.Range(0, sum.Means.Length);
+        var usualError = all.Sum(sum.Sd) / all.Sum(sum.Mean);
+        double Error(int step) => sum.Sd(step) > 0 ? Math.Max(sum.Sd(step), usualError * sum.Mean(step)) : 0;
+        return steps.FirstOrDefault(step => sum.Mean(step) - Error(step) > limit, -1);
+    }
+
+    /// <summary>The range of the load in the step of its likely peak.</summary>
+    /// <param name="highestScore">The peak of the load score, which also covers peaks that may or may not come.</param>
+    public static PeakRange RangeOf(LoadSum sum, int peak, double highestScore) =>
+        new(Math.Max(0, sum.Mean(peak) - (LoadSum.Quantile90 * sum.Sd(peak))), Math.Max(sum.Mean(peak), highestScore));
+}
+
+/// <summary>The range of a predicted peak: from its 10th percentile to its load score.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+internal sealed record PeakRange(double Low, double High)
+{
+    public PeakRange In(double unit) => new(Low / unit, High / unit);
+}
