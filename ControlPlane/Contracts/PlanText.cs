@@ -127,7 +127,7 @@ internal static class PlanText
         {
             return main.Basis == FindingBasis.Measured
                 ? ("The overload is too slight to justify a migration.", problem)
-                : ("The predicted overload is too slight or uncertain for a migration.", problem);
+                : ("The predicted overload is too slight for a migration.", problem);
         }
 
         problem += MainCause(main, now, terms, withRemedy: true);

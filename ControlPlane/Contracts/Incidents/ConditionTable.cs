@@ -165,11 +165,11 @@ internal static class ConditionTable
         holdSeconds: 240, "a server exceeds its comfort zone for disk or network traffic", "You may need to add a node.", item: "comfort");
 
     public static readonly ConditionRule OverloadPredicted = Row("overload-predicted", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 900, "the forecast exceeds 1.15 times a CPU limit, and no plan relieves that", "Read the latest planner run.",
-        clearMinutes: 15, item: "threshold");
+        holdSeconds: 900, "a CPU overload is likely, may exceed 1.15 times the limit, and no plan relieves it",
+        "Read the latest planner run.", clearMinutes: 15, item: "threshold");
 
     public static readonly ConditionRule CapacityShort = Row("capacity-short", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 240, "the cluster needs more primaries within a day", "Add capacity.", clearMinutes: 15);
+        holdSeconds: 240, "the likely load needs more primaries within a day", "Add capacity.", clearMinutes: 15);
 
     public static readonly ConditionRule CapacityRunsOut = Row("capacity-runs-out", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 1800, "CPU or memory runs out within four weeks", "Add capacity before that day.", clearMinutes: 15);
