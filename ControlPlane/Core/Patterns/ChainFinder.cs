@@ -27,9 +27,11 @@ internal static class ChainFinder
         var model = new ChanceModel(sketch, hosts);
         bool Stands(int[] segments) => model.Chain(segments).TrueForAll(chance => chance.IsExceededBy(sketch.Chain(segments).Sure, options));
 
-        // Samples often end within the longest chains, so those are judged by their parts.
+        // Samples often end within a chain, so one that follows from its parts holds too.
+        bool Holds(int[] segments) => (segments.Length < ChainCode.Longest && Stands(segments)) || IsFixedStep(sketch, segments)
+            || (segments.Length > 2 && Joins(segments[..^1], segments[1..], sketch.Chain(segments).Sure));
         bool Joins(int[] head, int[] tail, double count) =>
-            Stands(head) && Stands(tail) && count >= Math.Min(sketch.Chain(head).Sure, sketch.Chain(tail).Sure) / 4;
+            count >= Math.Min(sketch.Chain(head).Sure, sketch.Chain(tail).Sure) / 4 && Holds(head) && Holds(tail);
 
         var found = new Dictionary<ulong, AccessChain>();
         foreach (var (segments, entry) in sketch.Chains())
@@ -39,7 +41,7 @@ internal static class ChainFinder
                 continue;
             }
 
-            if (segments.Length < ChainCode.Longest ? Stands(segments) : Joins(segments[..^1], segments[1..], entry.Sure))
+            if (Holds(segments))
             {
                 found[ChainCode.Of(segments)] = new AccessChain(segments, entry.Sure, Confidence(sketch, segments, entry.Sure), entry.Sure / model.Chain(segments).Max(chance => chance.Expected));
             }
@@ -52,6 +54,11 @@ internal static class ChainFinder
         // A client that repeats a chain also shows its rotations.
         return [.. ranked.Where((chain, rank) => !ranked.Take(rank).Any(higher => chain.Segments.All(higher.Segments.Contains)))];
     }
+
+    // Where a chain is nearly all of the traffic, chance would explain any of its steps, but not that a step has no exception.
+    private static bool IsFixedStep(AccessSketch sketch, int[] segments) =>
+        segments is [var from, var to] && sketch.Chain(segments).Sure >= 0.995 * Math.Max(sketch.Out[from], sketch.In[to])
+        && sketch.Uses[from] > sketch.Total / 10;
 
     private static bool Directed(AccessSketch sketch, int[] segments)
     {

@@ -32,8 +32,10 @@ internal sealed class ChanceModel
         double[] starting = [.. sketch.Uses], ending = [.. sketch.Uses];
         foreach (var (step, entry) in sketch.Chains().Where(chain => chain.Segments.Length == 2))
         {
-            starting[step[1]] -= entry.Sure > sketch.In[step[1]] / 2 ? entry.Sure : 0;
-            ending[step[0]] -= entry.Sure > sketch.Out[step[0]] / 2 ? entry.Sure : 0;
+            // By shares, since a sample may begin or end anywhere.
+            var (ofArrivals, ofDepartures) = (entry.Sure / sketch.In[step[1]], entry.Sure / sketch.Out[step[0]]);
+            starting[step[1]] *= ofArrivals > 0.5 ? Math.Max(0, 1 - ofArrivals) : 1;
+            ending[step[0]] *= ofDepartures > 0.5 ? Math.Max(0, 1 - ofDepartures) : 1;
         }
 
         (starts, ends) = (Of(starting), Of(ending));
@@ -81,7 +83,7 @@ internal sealed class ChanceModel
             (withFew[one], withFew[other]) = (withFew[one] + entry.Sure, withFew[other] + entry.Sure);
         }
 
-        return [.. withFew.Zip(sketch.Links, (few, all) => few > 0.9 * all)];
+        return [.. withFew.Zip(sketch.Links, (few, all) => few > 0.75 * all)];
     }
 
     private double Next(int from, int to) => Math.Max(Drawn(starts, to, from), Math.Min(MostOfSteps, Share(arrivals, to)));

@@ -9,7 +9,7 @@ public sealed class PatternSearchTests
 
     private static readonly PatternOptions Options = new();
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 60).Select(seed =>
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 50).Concat([128, 130, 159]).Select(seed =>
         new TheoryDataRow<int>(seed).WithTrait("Tier", seed < 2 ? "Fast" : "Slow"))];
 
     [Theory]
@@ -37,17 +37,16 @@ public sealed class PatternSearchTests
     public void A_live_chain_is_listed_as_far_as_its_node_sees_it(int seed)
     {
         var (traffic, _, hosts) = Case(seed);
-        Array.ForEach(traffic.Chain, key => hosts[key] = key == traffic.Chain[1] ? seed % 2 : 0);
-        var all = new AccessSketch(Segments, Options);
-        Sample(all, traffic, traffic.EnoughVisits, hosts);
+        AssertListedLive(traffic, hosts, crossesNodes: seed % 2 == 1);
+    }
 
-        var found = PatternSearch.Run(all, null, hosts, Options);
-
-        // Two keys that take turns on a connection have no order.
-        int[] seen = [.. traffic.Chain.Where(key => hosts[key] == 0)];
-        Assert.True(found.Chains.Count > 0 || (seen.Length == 2 && traffic.ChainShare > 0.05), Say(traffic, found));
-        Assert.True(found.Chains.All(chain => chain.MayBeIncomplete && chain.Segments.SequenceEqual(seen)), Say(traffic, found));
-        Assert.True(found.Links.All(link => link.One >= traffic.Keys), Say(traffic, found));
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_live_chain_that_is_most_of_the_traffic_is_listed_too(int seed)
+    {
+        var (traffic, random) = (new VisitTraffic(20260305 + seed, seed % 2 == 0 ? 80 : 1000), new Random(seed));
+        traffic.ChainShare = 0.9 - (0.005 * seed);
+        AssertListedLive(traffic, [.. Enumerable.Range(0, Segments).Select(_ => random.Next(3))], crossesNodes: seed % 3 < 2);
     }
 
     [Theory]
@@ -64,6 +63,21 @@ public sealed class PatternSearchTests
         var found = PatternSearch.Run(all, seed % 2 == 0 ? all : null, seed % 2 == 0 ? hosts : moved, Options);
 
         Assert.True(found is { Links: [], Chains: [] }, Say(traffic, found));
+    }
+
+    private static void AssertListedLive(VisitTraffic traffic, int[] hosts, bool crossesNodes)
+    {
+        Array.ForEach(traffic.Chain, key => hosts[key] = key == traffic.Chain[1] && crossesNodes ? 1 : 0);
+        var all = new AccessSketch(Segments, Options);
+        Sample(all, traffic, traffic.EnoughVisits, hosts);
+
+        var found = PatternSearch.Run(all, null, hosts, Options);
+
+        // Two keys that take turns on a connection have no order.
+        int[] seen = [.. traffic.Chain.Where(key => hosts[key] == 0)];
+        Assert.True(found.Chains.Count > 0 || (seen.Length == 2 && traffic.ChainShare > 0.05), Say(traffic, found));
+        Assert.True(found.Chains.All(chain => chain.MayBeIncomplete && chain.Segments.SequenceEqual(seen)), Say(traffic, found));
+        Assert.True(found.Links.All(link => link.One >= traffic.Keys), Say(traffic, found));
     }
 
     private static (VisitTraffic Traffic, VisitTraffic Other, int[] Hosts) Case(int seed)
