@@ -60,6 +60,11 @@ internal static class FindingText
             return $"may reach {load} at {at} ({likely}{note})";
         }
 
+        if (finding.Measured >= Math.Max(PlanLimits.Full, finding.Before))
+        {
+            return $"is at {Load(finding, finding.Measured.Value, terms)} ({note})";
+        }
+
         var already = finding.Measured >= PlanLimits.Full ? $"is at {Words.Percent(finding.Measured.Value)}, and " : "";
         var range = Of(finding.Range, value => Value(finding, value, terms)) is { } span ? $"range {span}, " : "";
         return $"{already}is predicted to reach {load} at {at} ({range}{note})";

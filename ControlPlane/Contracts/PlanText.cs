@@ -90,6 +90,11 @@ internal static class PlanText
     private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main, ClusterTerms terms)
     {
         var left = findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => (f.After > f.Before, f.After / f.Limit));
+        if (left is null && findings.Skip(1).FirstOrDefault(f => f is { Kind: FindingKind.PastOverload, Recurrence: null }) is { } past)
+        {
+            return $"; {FindingText.Subject(past, terms)} would have peaked at {FindingText.Load(past, past.After, terms)}";
+        }
+
         if (!(left?.After > left?.Before) && findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
         {
             return $"; {FindingText.Subject(hot, terms)} alone needs {FindingText.Load(hot, hot.Before, terms)}, and no move can split it";
@@ -147,6 +152,12 @@ internal static class PlanText
         var remedy = ServerOf(main, terms)?.IsMostlyKeyless == true ? ""
             : result.Shortage is { } size ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
             : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
+        if (result.IsBackingOff)
+        {
+            return ($"The planner backs off until the overload of {FindingText.Subject(main, terms)} has outlasted the previous one, "
+                + "which ended soon after its moves.", problem);
+        }
+
         if (result.NoPlan == NoPlan.Unpaid)
         {
             return ($"A plan for {FindingText.Subject(main, terms)} costs more than it would have saved so far{remedy}.", problem);

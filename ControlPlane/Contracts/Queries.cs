@@ -42,6 +42,9 @@ internal interface IClusterQueries
 
     ClusterSummary Summary();
 
+    /// <summary>The likely CPU load of each segment, which the predicted peaks are sums of; null without a forecast.</summary>
+    Core.Scoring.LoadField? LikelyLoad() => null;
+
     /// <summary>The shard map as the nodes last reported it.</summary>
     ShardMap Map();
 

@@ -29,7 +29,7 @@ export function captions(context, frame, place) {
   const ahead = forecastArea(frame, place);
   context.font = `500 11px ${sans}`;
   context.textAlign = "left";
-  const parts = [[pastCaptions(frame), "text2", plot.x, plot.w - ahead.w], [["Forecast (median)", "Forecast"], "forecast", ahead.x, ahead.w]];
+  const parts = [[pastCaptions(frame), "text2", plot.x, plot.w - ahead.w], [["Forecast"], "forecast", ahead.x, ahead.w]];
   for (const [texts, ink, x, w] of parts) {
     context.fillStyle = token(ink);
     context.fillText(texts.find((text) => context.measureText(text).width + 6 < w) ?? "", x + 4, plot.y - 15);

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Plans;
@@ -40,7 +41,8 @@ internal static class PlanViews
             ("Reason", plan.Reason), ("Kind", plan.Purpose),
             ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"),
             ("Time over limit", plan.HasPrediction && plan.MinutesOverBefore + plan.MinutesOverAfter > 0 ? benefit : null),
-            ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
+            ("Policy", plan.State == PlanState.Proposed ? plan.PolicyVerdict : null),
+            (plan.Findings is [{ Kind: FindingKind.Risk }, ..] ? "Possible peak" : "Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
                 .Select(spot =>
                     $"{spot.Name} {PlanPhrases.Value(spot, spot.Before, terms)} -> {PlanPhrases.Value(spot, spot.After, terms)}"))),
             ("Predicted until", plan.HasPrediction ? plan.PlannedUntil : null),

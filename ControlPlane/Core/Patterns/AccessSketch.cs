@@ -109,6 +109,13 @@ internal sealed class AccessSketch
     public void BeginReport(IReadOnlyCollection<int> segments)
     {
         Break();
+        NoteShares(segments);
+    }
+
+    /// <summary>Notes how popular segments were in one period, since those that are busy at the same time meet by chance.</summary>
+    /// <param name="segments">The segment of each access.</param>
+    public void NoteShares(IReadOnlyCollection<int> segments)
+    {
         foreach (var (segment, count) in segments.Count > 1 ? segments.CountBy(segment => segment) : [])
         {
             sampled[segment] += count;
@@ -156,13 +163,14 @@ internal sealed class AccessSketch
     }
 
     /// <summary>Adds what another sketch of the same shape remembers.</summary>
-    public void Merge(AccessSketch other)
+    /// <param name="withShares">False for a log that joins live samples: its shares are of the cluster, and theirs of a node.</param>
+    public void Merge(AccessSketch other, bool withShares = true)
     {
         pairs.Merge(other.pairs);
         chains.Merge(other.chains);
         HotKeys.Merge(other.HotKeys);
         Total += other.Total;
-        foreach (var (mine, theirs) in Counts().Zip(other.Counts()))
+        foreach (var (mine, theirs) in Counts().Zip(other.Counts()).SkipLast(withShares ? 0 : 2))
         {
             for (var s = 0; s < Segments; s++)
             {

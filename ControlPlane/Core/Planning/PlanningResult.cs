@@ -64,6 +64,9 @@ internal sealed record PlanningResult(
     /// <summary>Set if there is no plan.</summary>
     public NoPlan? NoPlan { get; init; }
 
+    /// <summary>There is no plan yet, because the load of the last one ended soon after its moves.</summary>
+    public bool IsBackingOff { get; init; }
+
     /// <summary>There is no plan, and some primary could take slots only with the operator's consent to evict.</summary>
     public bool HasFullCaches { get; init; }
 

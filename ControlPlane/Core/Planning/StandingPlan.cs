@@ -11,21 +11,23 @@ internal static class StandingPlan
     /// <summary>A plan that saves this much more is clearly better, unless that is little beside the waiting plan's own value.</summary>
     private const double ClearGain = 5 * Valuation.PlanPrice;
 
+    private static readonly TimeSpan Young = TimeSpan.FromMinutes(10);
+
     /// <summary>
-    /// Whether it keeps waiting: the rules allow it, it is still useful, and the newer result is not clearly more valuable.
+    /// Whether it keeps waiting: the rules allow it, and the newer plan is not clearly more valuable. Without one, it has to be useful.
     /// </summary>
     /// <param name="newer">The planner's result for <paramref name="input"/>, with or without a plan.</param>
     public static bool Stays(Plan waiting, PlanningInput input, PlanningResult newer, PlanningOptions options)
     {
         var kept = Valuation.Of(waiting, input, options);
-        if (!IsAllowed(waiting, kept.Placement, options) || !IsUseful(kept))
+        if (!IsAllowed(waiting, kept.Placement, options))
         {
             return false;
         }
 
         if (newer.Plan is not { } other)
         {
-            return true;
+            return IsUseful(kept);
         }
 
         var better = Valuation.Of(other, input, options);
@@ -34,7 +36,9 @@ internal static class StandingPlan
             return false;
         }
 
-        return better.Value - kept.Value <= Math.Max(ClearGain, options.ReplaceGain * better.Value);
+        // Near a limit, noise takes a plan's value away and gives it to a similar one.
+        var gain = better.Value - kept.Value;
+        return gain <= ClearGain || (IsUseful(kept) && gain <= options.ReplaceGain * better.Value && !IsOutgrown(waiting, kept, better));
     }
 
     /// <summary>A plan that exists needs only half the saving of a new one.</summary>
@@ -50,6 +54,15 @@ internal static class StandingPlan
         return after.Changes.Count == plan.Moves.Length + plan.Transfers.Length && plan.Moves.All(MayMove)
             && after.Changes.TrueForAll(change => !change.IsTransfer || rules.WhyNotLead(before, change.Item, change.To) is null)
             && rules.WhyNot(before, [.. after.Changes.Where(change => !change.IsTransfer)]) is null;
+    }
+
+    // A young overload got only the moves that paid at its age. A person should get the whole remedy once that pays too.
+    private static bool IsOutgrown(Plan waiting, Valuation kept, Valuation better)
+    {
+        static IEnumerable<Easing> OfPresent(Valuation plan) => Easing.Of(plan).Where(easing => easing.Set.Kind == ScenarioKind.Present);
+
+        return kept.Placement.Model.Input.Now - waiting.MadeAt < Young && OfPresent(kept).Any(left => left.After > 1 + PlanLimits.Far
+            && OfPresent(better).Any(ended => ended.Subject.Index == left.Subject.Index && ended.After <= 1));
     }
 
     private static bool SplitsGroup(Evaluation after) =>

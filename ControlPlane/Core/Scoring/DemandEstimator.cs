@@ -135,7 +135,8 @@ internal sealed class DemandEstimator
         Outlook Likely()
         {
             var cpu = input.Cpu!.MeanPath.Count > 0 ? input.Cpu with { Path = input.Cpu.MeanPath } : input.Cpu;
-            return new DemandEstimator(input with { Cpu = cpu }, options with { Quantile = 0.5 }).Corrected(measured, mayRaise);
+            return new DemandEstimator(input with { Cpu = cpu }, options with { Quantile = 0.5, MostVague = 0 })
+                .Corrected(measured, mayRaise);
         }
 
         return Corrected(measured, mayRaise) with { Likely = gap is null ? new(Likely) : null };

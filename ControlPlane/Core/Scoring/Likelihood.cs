@@ -3,6 +3,9 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>Tells a predicted overload from a mere risk. Pages, plans and incidents all ask it.</summary>
 internal static class Likelihood
 {
+    /// <summary>A larger relative error is that of nearly idle hours, and says nothing about a peak.</summary>
+    private const double MostUsualError = 0.25;
+
     /// <summary>
     /// The first step in which the load exceeds the limit by its standard error, which is a chance of five in six; otherwise -1.
     /// </summary>
@@ -18,7 +21,7 @@ internal static class Likelihood
 
         // A burst's height is much less certain than the errors of the steps around it suggest. A step without any error is measured.
         var all = Enumerable.Range(0, sum.Means.Length);
-        var usualError = all.Sum(sum.Sd) / all.Sum(sum.Mean);
+        var usualError = Math.Min(MostUsualError, all.Sum(sum.Sd) / all.Sum(sum.Mean));
         double Error(int step) => sum.Sd(step) > 0 ? Math.Max(sum.Sd(step), usualError * sum.Mean(step)) : 0;
         return steps.FirstOrDefault(step => sum.Mean(step) - Error(step) > limit, -1);
     }

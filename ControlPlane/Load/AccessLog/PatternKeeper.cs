@@ -70,7 +70,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
 
         lock (gate)
         {
-            sketch?.Merge(other);
+            sketch?.Merge(other, withShares: false);
             (imported ??= new AccessSketch(other.Segments, options)).Merge(other);
         }
     }

@@ -80,10 +80,11 @@ internal static class ImportRunner
         var reading = task.Settings.Reading(task.IsCommandLine);
         using var reader = new LogReader(task.Content ?? new FileStream(task.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16), reading, cancellation);
         var counts = new ImportCounts(task.Segments, options);
+        var periods = task.Patterns is null ? null : new LogPeriods(task.Patterns);
         var reported = time.GetTimestamp();
         foreach (var request in reader.Read())
         {
-            Count(counts, request, reader.Rows, task);
+            Count(counts, periods, request, reader.Rows, task);
             if (reader.Rows % RowsPerLook == 0 && time.GetElapsedTime(reported) >= ReportEvery)
             {
                 reported = time.GetTimestamp();
@@ -155,12 +156,13 @@ internal static class ImportRunner
         static string Rows(long count) => string.Create(CultureInfo.InvariantCulture, $"{count} row{(count == 1 ? "" : "s")}");
     }
 
-    private static void Count(ImportCounts counts, LoggedRequest request, long row, ImportTask task)
+    private static void Count(ImportCounts counts, LogPeriods? periods, LoggedRequest request, long row, ImportTask task)
     {
         var segment = (task.Layout ?? SlotLayout.Even(task.Segments)).SegmentOf(Slot.Of(RawText.Encode(request.Key))).Value;
         if (task.Patterns is { } patterns)
         {
             PatternKeeper.Take(patterns, request.At, segment, RawText.Escape(request.Key), request.Client);
+            periods?.Add(segment);
         }
 
         var (amplify, spread) = (task.Settings.Amplify, task.Settings.SpreadSeconds);

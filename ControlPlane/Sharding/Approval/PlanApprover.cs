@@ -99,10 +99,10 @@ internal sealed class PlanApprover(
         return new(waits ? PlanState.Scheduled : PlanState.Approved, trough > now ? trough : now, IsForWindow: false);
     }
 
-    // The planner suggests a start for its own plans. A manual plan has none, and takes the trough of the newest forecast.
+    // The planner suggests a start for its own plans. A manual plan has none, nor has one for the past.
     private async Task<DateTimeOffset?> LowestLoadAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
     {
-        if (!plan.IsManual)
+        if (!plan.IsManual && !plan.IsForPast)
         {
             return plan.Findings.SuggestedStart ?? now;
         }

@@ -143,7 +143,9 @@ internal sealed partial class PlanJob(
     {
         if (await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan)
         {
-            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, StoredPlan.PolicyPrefix + verdict.Policy, verdict.Verdict, stopping);
+            // The past does not say when the next overload comes, so a plan for it starts at once.
+            var when = plan.IsForPast ? PlanTiming.At : PlanTiming.Trough;
+            await desk.ScheduleAsync(plan.Id, plan.Etag, when, null, StoredPlan.PolicyPrefix + verdict.Policy, verdict.Verdict, stopping);
         }
     }
 

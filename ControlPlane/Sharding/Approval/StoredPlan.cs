@@ -32,7 +32,9 @@ internal sealed record StoredPlan(
         && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
 
     /// <summary>It guards against overloads of the last days or against a risk, and none is predicted.</summary>
-    public bool IsPrecaution => Findings.Causes is [{ Basis: FindingBasis.History } or { Kind: FindingKind.Risk }, ..];
+    public bool IsPrecaution => IsForPast || Findings.Causes is [{ Kind: FindingKind.Risk }, ..];
+
+    public bool IsForPast => Findings.Causes is [{ Basis: FindingBasis.History }, ..];
 
     /// <summary>The scores that its figures are of. A risk shows only in the load scores.</summary>
     public ScoreBoard Shown(ScoreBoard board) => Findings.Causes is [{ Kind: FindingKind.Risk }, ..] ? board : board.Likely();

@@ -84,6 +84,9 @@ internal sealed class ClusterQueries(
     }
 
     /// <inheritdoc/>
+    public Core.Scoring.LoadField? LikelyLoad() => scores.Newest is { Reactive: null } board ? board.Likely().Field : null;
+
+    /// <inheritdoc/>
     public ShardMap Map() => fleet.State.Map;
 
     /// <inheritdoc/>

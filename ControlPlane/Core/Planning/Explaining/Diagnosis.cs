@@ -24,7 +24,8 @@ internal static class Diagnosis
             .OrderByDescending(subject => Benefit.IsRelieved(after, subject, steps))
             .ThenByDescending(subject => FirstLikely(before, subject, steps) >= 0)
             .ThenByDescending(subject => before.IsHot(subject, steps))
-            .ThenBy(subject => (uint)before.FirstOver(subject)).ThenByDescending(Severity).ToList();
+            .ThenBy(subject => (uint)before.FirstOver(subject))
+            .ThenByDescending(subject => (subject.IsNode, Severity(subject))).ToList();
         var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit)
             .OrderByDescending(s => after.Peak(s, steps) / s.Limit);
         var listed = causes.Take(MaxFindings / 2).Union(remaining.Take(MaxFindings / 2));
@@ -132,11 +133,13 @@ internal static class Diagnosis
             return null;
         }
 
-        // The advice to change an application needs a measurement or a likely forecast.
+        // The advice to change an application needs a measurement or a likely forecast. A saturated node's demand is only assumed.
         var (limit, field) = (Math.Min(subject.Limit, board.ThresholdMillicores), after.WithoutMargin.Model.Field);
+        bool IsLikelyOver(int segment) =>
+            Likelihood.FirstOver(LoadSum.Of(board.Sustained().Likely().Field, LoadRole.Lead, [segment]), limit, isOverNow: false) >= 0;
         var hottest = after.CarriedBy(subject).Where(held => held.Role == LoadRole.Lead && board.Segments[held.Segment].Peak > limit)
             .Select(held => (Score: board.Segments[held.Segment], Sum: LoadSum.Of(field, LoadRole.Lead, [held.Segment])))
-            .Where(segment => Likelihood.FirstOver(segment.Sum, limit, segment.Score.Now > limit) >= 0)
+            .Where(segment => segment.Score.Now > limit || IsLikelyOver(segment.Score.Segment.Value))
             .Select(segment => (segment.Score.Segment, Loads: segment.Sum.Means.ToArray())).ToList();
         if (hottest.Count == 0)
         {

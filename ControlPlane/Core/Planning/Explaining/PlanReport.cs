@@ -68,6 +68,20 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         };
     }
 
+    /// <summary>Of the hot shards that the plan offloads, weighted by their peaks; of all shards without a plan.</summary>
+    public double Confidence(bool trustsMeasured)
+    {
+        var sources = after.Changes.Select(change => change.IsTransfer ? change.Item : change.From).Distinct().ToList();
+        var hot = sources.FindAll(shard => model.SubjectsOf(shard).Any(subject => before.IsHot(subject, steps)));
+        var judged = new[] { hot, sources, [.. Enumerable.Range(0, model.ShardCount)] }.FirstOrDefault(shards => shards.Count > 0);
+
+        // An overload that is measured needs no forecast to be believed.
+        bool IsMeasured(int shard) => model.SubjectsOf(shard).Any(subject => input.Scores.OverNow.Contains(subject.Name));
+        double Of(int shard) => trustsMeasured && IsMeasured(shard) ? 1 : input.Scores.Shards[shard].Confidence;
+        double Weight(int shard) => input.Scores.Shards[shard].Peak + 1e-9;
+        return judged is null ? 0 : judged.Sum(shard => Of(shard) * Weight(shard)) / judged.Sum(Weight);
+    }
+
     private PlanningResult Result(Plan? plan, Schedule? schedule, IReadOnlyList<PlanFinding> findings)
     {
         // Only the load scores show a risk. All other figures are of the likely load.
@@ -77,7 +91,8 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         var figures = new PlanFigures(
             plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(without, steps),
             Benefit.Imbalance(with, steps),
-            Benefit.MinutesOver(without, steps), Benefit.MinutesOver(with, steps), Benefit.Minutes(after, steps), Confidence(),
+            Benefit.MinutesOver(without, steps), Benefit.MinutesOver(with, steps), Benefit.Minutes(after, steps),
+            Confidence(trustsMeasured: true),
             schedule is null ? findings.Min(finding => (DateTimeOffset?)finding.At) : schedule.Deadline, schedule?.LatestStart,
             schedule?.Starts.Values.Min());
         var shards = model.Subjects.Take(model.ShardCount)
@@ -146,20 +161,6 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
             [.. nodes.Where(node => node >= 0).Select(NodeIdOf).Where(model.Alive.Contains).Distinct().Order()],
             options.ForecastTolerance, [.. shards.Select(shard => before.Scores(model.Subjects[shard]).Max())],
             input.Scores.ThresholdMillicores);
-    }
-
-    // Of the hot shards that the plan offloads, weighted by their peaks; of all shards without a plan.
-    private double Confidence()
-    {
-        var sources = after.Changes.Select(change => change.IsTransfer ? change.Item : change.From).Distinct().ToList();
-        var hot = sources.FindAll(shard => model.SubjectsOf(shard).Any(subject => before.IsHot(subject, steps)));
-        var judged = new[] { hot, sources, [.. Enumerable.Range(0, model.ShardCount)] }.FirstOrDefault(shards => shards.Count > 0);
-
-        // An overload that is measured needs no forecast to be believed.
-        bool IsMeasured(int shard) => model.SubjectsOf(shard).Any(subject => input.Scores.OverNow.Contains(subject.Name));
-        double Of(int shard) => IsMeasured(shard) ? 1 : input.Scores.Shards[shard].Confidence;
-        double Weight(int shard) => input.Scores.Shards[shard].Peak + 1e-9;
-        return judged is null ? 0 : judged.Sum(shard => Of(shard) * Weight(shard)) / judged.Sum(Weight);
     }
 
     private static IEnumerable<SegmentLink> Bound(List<Change> moves, PlacementRules rules) =>

@@ -41,6 +41,13 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
             GainMinutes = easings.Select(easing => easing.Minutes).DefaultIfEmpty().Max(),
             Confidence = isCertain && (input.Episodes is not null || isForPast) ? 1 : result.Figures.Confidence,
         };
+
+        // A policy's search leaves out a forecast that it does not trust, and so must its verdict on a plan that pays only by it.
+        if (!isCertain && input is { Episodes: not null, IsUnattended: false })
+        {
+            figures = figures with { Confidence = report.Confidence(trustsMeasured: false) };
+        }
+
         return result with { Figures = figures, Value = found.Value };
     }
 
@@ -64,7 +71,12 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
             return ofOutlook;
         }
 
-        if (main.Set.Kind == ScenarioKind.History || ofOutlook is not [var first, ..] || !(first.After < first.Before))
+        if (main.Set.Kind == ScenarioKind.History)
+        {
+            return [FindingOf(main), .. WorstPastPeak(FindingOf(main)), .. ofOutlook];
+        }
+
+        if (ofOutlook is not [var first, ..] || !(first.After < first.Before))
         {
             return [FindingOf(main), .. ofOutlook];
         }
@@ -94,8 +106,28 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
             Basis = easing.Set.Kind == ScenarioKind.Present ? FindingBasis.Measured : FindingBasis.Forecast,
         };
         return easing.Set.Kind != ScenarioKind.History ? finding
-            : finding with { Kind = FindingKind.PastOverload, Basis = FindingBasis.History, Recurrence = RecurrenceOf(easing, unit) };
+            : PastFinding(finding, subject) with { Recurrence = RecurrenceOf(easing, unit) };
     }
+
+    // Its peak with the plan may be on another day than the one that the plan lowers.
+    private PlanFinding PastFinding(PlanFinding finding, Subject subject) =>
+        finding with { Kind = FindingKind.PastOverload, Basis = FindingBasis.History, After = PastPeak(found, subject) };
+
+    // The node that the plan would have left busiest, if that is over its limit and not the main one.
+    private IEnumerable<PlanFinding> WorstPastPeak(PlanFinding main) => after.Model.Resources.Select(node => node[0])
+        .Where(cpu => cpu.IsLimited && PastPeak(found, cpu) > PlanLimits.Hot * cpu.Limit / cpu.Capacity && cpu.Name != main.Subject)
+        .OrderByDescending(cpu => PastPeak(found, cpu)).Take(1)
+        .Select(cpu => PastFinding(Diagnosis.Of(after, cpu, 1), cpu) with
+        {
+            Before = PastPeak(found.Baseline, cpu),
+            Measured = null,
+            Range = null,
+            Likely = null,
+        });
+
+    private static double PastPeak(Valuation value, Subject subject) =>
+        value.LoadsOf(subject)[value.ExposureOf(subject).RangeOf(ScenarioKind.History)].DefaultIfEmpty().Max()
+        / (subject.IsNode ? subject.Capacity : 1);
 
     private Recurrence RecurrenceOf(Easing easing, double unit)
     {

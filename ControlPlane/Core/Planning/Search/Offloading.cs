@@ -15,8 +15,11 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     /// <summary>A chain is found where all targets are nearly full, and leaves them fuller. So it has to save twice its price.</summary>
     private const int ChainSurcharge = 2;
 
-    /// <summary>Chains get one part in this many of the search's budget. Where nothing fits, they would use all of it.</summary>
-    private const int ChainBudgetParts = 10;
+    /// <summary>
+    /// Failed chains get one part in this many of the search's budget, since they would use all of it where nothing fits. Chains that
+    /// have to keep within the limits rarely succeed, and count several times.
+    /// </summary>
+    private const int ChainBudgetParts = 10, NarrowChainWeight = 5;
 
     /// <summary>The share of its node's harm that a chain has to save.</summary>
     private const double LeastChainShare = 0.1;
@@ -143,11 +146,11 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
         // A chain that only shifts an overload gains little more than noise, unless its source is full or a person asks for it.
         var node = NodeOf(source);
-        var isFull = before.IsFull(node) || (node.Capacity > 0 && search.Current.Peak(node, steps) > (1 + PlanLimits.Far) * node.Capacity);
-        var ceilings = isFull || search.Model.Input.Episodes is null
-            ? TargetCeilings.For(source, before) : Objective.ForOverload(steps, search.Options);
+        var isFull = before.IsFull(node) || TargetCeilings.IsSurelySaturated(node, before.Placement);
+        var (ceilings, weight) = isFull || search.Model.Input.Episodes is null
+            ? (TargetCeilings.For(source, before), 1) : (Objective.ForOverload(steps, search.Options), NarrowChainWeight);
         var (best, most) = (before, isFull ? 0 : LeastChainShare * before.Relievable(node));
-        var budgetEnd = search.Evaluations + chainBudget;
+        var budgetEnd = search.Evaluations + (chainBudget / weight);
         foreach (var (moves, relief) in ChainStarts(source, targets, isFull ? ChainBreadth : ChainTargets))
         {
             if (search.Evaluations >= budgetEnd)
@@ -169,7 +172,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
         }
 
         // Only failures are charged, so that a cluster with many overloads can have many chains.
-        chainBudget = best == before ? budgetEnd - search.Evaluations : chainBudget;
+        chainBudget = best == before ? weight * (budgetEnd - search.Evaluations) : chainBudget;
         Current = best;
         return best != before;
     }

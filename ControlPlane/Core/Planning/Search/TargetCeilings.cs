@@ -46,7 +46,7 @@ internal static class TargetCeilings
     }
 
     // An hourly step has the mean error of its hour, which makes a short burst look certain.
-    private static bool IsSurelySaturated(Subject source, Evaluation before) => source is { IsNode: true, Resource: null }
+    public static bool IsSurelySaturated(Subject source, Evaluation before) => source is { IsNode: true, Resource: null, Capacity: > 0 }
         && Enumerable.Range(1, source.Field.StepCount - 1).Any(step => before.Likely(source, step) > source.Capacity
             && source.Field.SpanMinutes[step] < 60 && before.SumOf(source).Sd(step) <= PlanLimits.Far * before.SumOf(source).Mean(step));
 }

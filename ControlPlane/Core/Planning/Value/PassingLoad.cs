@@ -20,6 +20,9 @@ internal static class PassingLoad
     /// <summary>A load that stayed for this long after the moves was worth them.</summary>
     private const double LastedSeconds = 280;
 
+    public static bool IsBackingOff(PlanningInput input) =>
+        Evaluation.Of(input) is var placement && PatienceSeconds(placement, new PresentLoad(placement).Served) > UsualSeconds;
+
     /// <summary>The age from which measured load is expected to last.</summary>
     /// <param name="served">The latest measurement.</param>
     public static double PatienceSeconds(Evaluation placement, LoadField served)

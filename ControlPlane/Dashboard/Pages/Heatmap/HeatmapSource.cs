@@ -189,18 +189,13 @@ internal sealed class HeatmapSource(
         var (low, high) = (new List<float[]>(), new List<float[]>());
         var newest = view.Mode == HeatmapMode.Error || view.AheadHours == 0 ? null : forecasts.Latest(view.Metric);
         var end = view.To ?? summary.Now.AddHours(view.AheadHours);
-        for (var k = 0; newest is not null && k < newest.Starts.Count && columns.Count < HeatmapTiers.MaxColumns; k++)
+        var ahead = AheadOf(newest).Where(step => step.Start + step.Span > summary.Now && !(step.Start + step.Span <= view.From));
+        foreach (var step in ahead.TakeWhile(step => step.Start < end && columns.Count < HeatmapTiers.MaxColumns))
         {
-            var (from, to) = (newest.Starts[k], newest.Starts[k] + newest.Spans[k]);
-            if (to <= summary.Now || to <= (view.From ?? DateTimeOffset.MinValue) || from >= end)
-            {
-                continue;
-            }
-
-            columns.Add(new HeatmapColumn(from, newest.Spans[k], (byte)(tiers.Count + (newest.Spans[k] >= TimeSpan.FromHours(1) ? 1 : 0)), 1));
-            values.Add(newest.Q50[k]);
-            low.Add(newest.Q10[k]);
-            high.Add(newest.Q90[k]);
+            columns.Add(new HeatmapColumn(step.Start, step.Span, (byte)(tiers.Count + (step.Span > ForecastInput.Bucket ? 1 : 0)), 1));
+            values.Add(step.Values);
+            low.Add(step.Low);
+            high.Add(step.High);
         }
 
         return new HeatmapInput(
@@ -213,6 +208,19 @@ internal sealed class HeatmapSource(
             Capabilities = summary.Capabilities,
             Terms = summary.Terms,
         };
+    }
+
+    // The heading names the likely peak, so the cells show that load, unless the planning horizon is shorter than the forecast.
+    private IEnumerable<ForecastColumn> AheadOf(ForecastFrame? frame)
+    {
+        if (frame is null)
+        {
+            return [];
+        }
+
+        var likely = frame.Metric == LoadMetric.Cpu ? queries.LikelyLoad() : null;
+        var isWhole = likely?.SegmentCount == frame.Mean[0].Length && likely.Starts[^1] + likely.Spans[^1] > frame.Starts[^1];
+        return isWhole ? ForecastColumn.Of(likely!) : ForecastColumn.Of(frame);
     }
 
     // About a day at a time: weeks of forecasts an hour ahead are thousands of columns of all segments.

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
@@ -53,6 +54,12 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
     // A plan without a CPU hot spot is described by its busiest node.
     private static string Effect(PlanDetail plan, DisplayZone zone, DateTimeOffset now, ClusterTerms terms)
     {
+        if (plan.Summary.Findings is [{ Kind: FindingKind.PastOverload } past, ..])
+        {
+            return $". With that placement, {FindingText.Subject(past, terms)} would have peaked at "
+                + $"{FindingText.Value(past, past.After, terms)} instead of {FindingText.Value(past, past.Before, terms)} in the last days";
+        }
+
         var spot = plan.Summary.HotSpots is [var first, ..] ? first : plan.Nodes.MaxBy(n => n.Before) is { } node
             ? new PlanHotSpot(PlanHotSpot.Node, node.Name, node.Before, node.After, double.NaN) : null;
         if (spot is null || !double.IsFinite(spot.Before + spot.After))
@@ -63,7 +70,8 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
         var (before, after) = (PlanPhrases.Value(spot, spot.Before, terms), PlanPhrases.Value(spot, spot.After, terms));
         var until = plan.Summary.PlannedUntil is { } end ? $" until {zone.When(end, now)}" : "";
         var limit = double.IsFinite(spot.Limit) ? $" (limit {PlanPhrases.Value(spot, spot.Limit, terms)})" : "";
-        return before == after ? "" : $", so that {spot.Name} peaks at {after} instead of {before}{until}{limit}";
+        var peaks = plan.Summary.Findings is [{ Kind: FindingKind.Risk }, ..] ? "may reach" : "peaks at";
+        return before == after ? "" : $", so that {spot.Name} {peaks} {after} instead of {before}{until}{limit}";
     }
 
     private static string Few<T>(IEnumerable<T> all, string one) =>

@@ -66,8 +66,8 @@ internal static class ControlStep
         }
 
         // This search only chooses the words, so it gets a small budget.
-        var lasting = Planner.Run(input with { Episodes = null }, options with { MaxEvaluations = options.MaxEvaluations / 4 });
-        return lasting.Plan is null ? lasting : result with { NoPlan = NoPlan.Unpaid };
+        var lasting = Planner.Run(input with { Episodes = null }, options with { MaxEvaluations = options.MaxEvaluations / 10 });
+        return lasting.Plan is null ? lasting : result with { NoPlan = NoPlan.Unpaid, IsBackingOff = PassingLoad.IsBackingOff(input) };
     }
 
     // A dip must not withdraw a plan that a person is reading, and a short burst needs no verdict.

@@ -20,12 +20,14 @@ public sealed class PatternSearchTests
         var (all, log) = (new AccessSketch(Segments, Options), new AccessSketch(Segments, Options));
         live.ChainShare = 0;
         Sample(all, live, 20_000 << (seed % 4), hosts);
+        var periods = new LogPeriods(log);
         foreach (var (visit, client, key) in traffic.Requests(traffic.EnoughVisits))
         {
+            periods.Add(key);
             log.Add((ulong)(seed % 3 == 0 ? client : visit), 0, key, (ulong)key, null);
         }
 
-        all.Merge(log);
+        all.Merge(log, withShares: false);
         var found = PatternSearch.Run(all, log, hosts, Options);
 
         Assert.True(found.Chains is [{ MayBeIncomplete: false } chain] && chain.Segments.SequenceEqual(traffic.Chain), Say(traffic, found));
@@ -63,6 +65,32 @@ public sealed class PatternSearchTests
         var found = PatternSearch.Run(all, seed % 2 == 0 ? all : null, seed % 2 == 0 ? hosts : moved, Options);
 
         Assert.True(found is { Links: [], Chains: [] }, Say(traffic, found));
+    }
+
+    [Theory]
+    [InlineData(1, 5000)]
+    [InlineData(2, 200)]
+    public void Keys_that_only_peak_at_the_same_time_are_no_group(int seed, int clients)
+    {
+        var (random, log) = (new Random(seed), new AccessSketch(Segments, Options));
+        var periods = new LogPeriods(log);
+        for (var minute = 0; minute < 25 * 1440; minute++)
+        {
+            var (weekly, daily) = (minute % (7 * 1440) < 60 ? 270 : 0, (minute + 600) % 1440 < 45 ? 225 : 0);
+            int[] keys = [.. Keys(12, 0, 48), .. Keys(weekly, 100, 6), .. Keys(daily, 200, 6)];
+            random.Shuffle(keys);
+            foreach (var (row, key) in keys.Index())
+            {
+                log.Add((ulong)random.Next(clients), (60_000L * minute) + (60_000 * row / keys.Length), key, (ulong)key, null);
+                periods.Add(key);
+            }
+        }
+
+        var found = PatternSearch.Run(log, log, null, Options);
+
+        Assert.Equal((0, 0), (found.Links.Count, found.Chains.Count));
+
+        IEnumerable<int> Keys(int requests, int first, int count) => Enumerable.Range(0, requests).Select(_ => first + random.Next(count));
     }
 
     private static void AssertListedLive(VisitTraffic traffic, int[] hosts, bool crossesNodes)

@@ -146,7 +146,7 @@ public sealed class OverloadTests
     {
         var cluster = new ClusterCase { Threshold = 2000, Use = n => new(n == 1 ? 1150 : 100, 0, 0, 0) }.With(1, 600, 550).With(2, 100);
 
-        Assert.Matches(@"^n1 is at 115\s%, and is predicted", Worded.Run(cluster.Plan(), new PlanningOptions()).Reason);
+        Assert.Matches(@"^n1 is at 115\s% of its CPU", Worded.Run(cluster.Plan(), new PlanningOptions()).Reason);
     }
 
     private static double[] Segments(double total) => [.. Enumerable.Repeat(total / 20, 20)];

@@ -23,6 +23,14 @@ public sealed class PastOverloadTests
     }
 
     [Fact]
+    public void It_names_the_past_peak_that_it_leaves()
+    {
+        var input = Calm().WithHistory((segment, ago) => IsBurst(ago, 3) && segment < 2 ? 450 : ago == 40 && segment == 4 ? 950 : 100);
+
+        Assert.Matches("; n3 would have peaked at 105.% of its CPU.$", Worded.Run(input, Options).Reason);
+    }
+
+    [Fact]
     public void The_target_is_the_node_that_was_calm_during_those_bursts()
     {
         var input = Calm().WithHistory((segment, ago) => IsBurst(ago, 3) && segment is 0 or 1 or 3 ? 450 : 100);

@@ -28,6 +28,18 @@ public sealed class StandingPlanTests
     }
 
     [Theory]
+    [InlineData(1, false)]
+    [InlineData(30, true)]
+    public void A_young_plan_that_leaves_its_overload_gives_way_to_one_that_ends_it(int minutes, bool stays)
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 5000, HasForecast = false };
+        var input = cluster.With(1, 250, 250, 250, 250, 250, 250).With(2, 10).With(3, 10).Plan();
+        var (waiting, whole) = (Worded.Run(input, Options with { MaxMoves = 2 }).Plan!, Worded.Run(input, Options));
+
+        Assert.Equal(stays, StandingPlan.Stays(waiting, input with { Now = input.Now.AddMinutes(minutes) }, whole, Options));
+    }
+
+    [Theory]
     [InlineData(50, false)]
     [InlineData(0.01, false)]
     [InlineData(0, true)]
