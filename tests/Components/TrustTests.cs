@@ -234,7 +234,8 @@ public sealed class TrustTests : ConsoleContext
         var page = RenderAs<QualityPage>("administrator");
         await page.FindAll(".toolbar button").Single(b => b.TextContent.Contains("reset to auto", StringComparison.Ordinal)).ClickAsync(new());
         Assert.Equal("auto", Settings.Values.ForecastModel);
-        await page.FindAll("[role=menuitemradio], [role=menuitem]").Single(i => i.TextContent.Trim() == "Damped Holt-Winters").ClickAsync(new());
+        await page.FindAll("[role=menuitemradio], [role=menuitem]")
+            .Single(i => i.TextContent.Trim() == "Damped Holt-Winters").ClickAsync(new());
         Assert.Equal("holt-winters", Settings.Values.ForecastModel);
     }
 

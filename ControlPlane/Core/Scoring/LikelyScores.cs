@@ -19,7 +19,8 @@ internal static class LikelyScores
         {
             var sum = LoadSum.Of(field, LoadRole.Lead, owned.Of(shard.Shard));
             var (crossesAt, range) = Judge(shard.Shard.ToString(), sum, likely.ThresholdMillicores, score.Peak);
-            return shard with { CrossesAt = crossesAt, Range = range, RiskAt = crossesAt is null ? score.CrossesAt ?? shard.CrossesAt : null };
+            var riskAt = crossesAt is null ? score.CrossesAt ?? shard.CrossesAt : null;
+            return shard with { CrossesAt = crossesAt, Range = range, RiskAt = riskAt };
         }
 
         NodeScore OfNode(NodeScore node, int index)
@@ -32,7 +33,8 @@ internal static class LikelyScores
 
             var limit = member.Capacity.CpuMillicores > 0 ? likely.ComfortZone * member.Capacity.CpuMillicores : double.PositiveInfinity;
             var (crossesAt, range) = Judge(member.Name, sum, limit, score.Peak);
-            return node with { CrossesAt = crossesAt, Range = range, RiskAt = crossesAt is null ? score.CrossesAt ?? node.CrossesAt : null };
+            var riskAt = crossesAt is null ? score.CrossesAt ?? node.CrossesAt : null;
+            return node with { CrossesAt = crossesAt, Range = range, RiskAt = riskAt };
         }
 
         return likely with { Shards = [.. likely.Shards.Zip(planned.Shards, OfShard)], Nodes = [.. likely.Nodes.Select(OfNode)] };

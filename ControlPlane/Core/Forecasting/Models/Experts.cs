@@ -20,7 +20,8 @@ internal static class Experts
     private const int Regression = 0, LastWeek = 3, Median = 8, Smoothing = 9, Harmonic = 11, Autoregression = 13;
 
     /// <summary>The numbers of all models. The other numbers are <see cref="VacantSlot"/>s.</summary>
-    public static readonly int[] Ensemble = [Regression, Yesterday, LastWeek, Last, Profile, Median, Smoothing, Harmonic, Autoregression, Cycle];
+    public static readonly int[] Ensemble =
+        [Regression, Yesterday, LastWeek, Last, Profile, Median, Smoothing, Harmonic, Autoregression, Cycle];
 
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());

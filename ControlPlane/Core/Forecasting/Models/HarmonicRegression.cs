@@ -90,7 +90,8 @@ internal sealed class HarmonicRegression : IExpert
         ArmaFit.Forecast(memory[Errors..Size], horizons, isCumulative: false, into);
         for (var k = 0; k < horizons.Length; k++)
         {
-            into[k] = series.ToValue(Scale.Logarithmic, Predict(memory, waves.At(series.Cadence, series.First + t + horizons[k])) + into[k]);
+            var seasonal = Predict(memory, waves.At(series.Cadence, series.First + t + horizons[k]));
+            into[k] = series.ToValue(Scale.Logarithmic, seasonal + into[k]);
         }
     }
 

@@ -61,7 +61,8 @@ internal static class Diagnosis
             return byScore with { Kind = FindingKind.Risk, Likely = finding.Before };
         }
 
-        var range = Likelihood.RangeOf(likely.Baseline.SumOf(own), likely.Baseline.PeakStep(own, steps), after.Baseline.Peak(subject, steps));
+        var without = likely.Baseline;
+        var range = Likelihood.RangeOf(without.SumOf(own), without.PeakStep(own, steps), after.Baseline.Peak(subject, steps));
         return finding with
         {
             Kind = isMeasured ? byScore.Kind : finding.Kind,

@@ -42,7 +42,8 @@ internal sealed class PlanReasons(ClusterTerms terms)
     // The chart shows the latest forecast. The figures of a plan that has started do not follow it.
     private PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
     {
-        var proposed = new PlanReasonRow(IsForRisk(plan) ? "Possible peak" : "Predicted peak", Value(spot, spot.Before), Value(spot, spot.After));
+        var label = IsForRisk(plan) ? "Possible peak" : "Predicted peak";
+        var proposed = new PlanReasonRow(label, Value(spot, spot.Before), Value(spot, spot.After));
         var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
         return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
             : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]

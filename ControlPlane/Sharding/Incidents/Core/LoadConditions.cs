@@ -144,7 +144,8 @@ internal sealed class LoadConditions(
             };
     }
 
-    private string RemedyOf(string name) => relief.Precaution(name) is { } plan ? $"Plan {plan.Id[..4]} relieves it, and needs approval." : NoPlan;
+    private string RemedyOf(string name) =>
+        relief.Precaution(name) is { } plan ? $"Plan {plan.Id[..4]} relieves it, and needs approval." : NoPlan;
 
     private IEnumerable<Condition> OfGrowth()
     {
