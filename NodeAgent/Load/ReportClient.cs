@@ -30,6 +30,9 @@ internal sealed partial class ReportClient(
     // A control plane that starts its own nodes listens only after them.
     private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(30);
 
+    // A control plane learns of a node that has just joined only at its next poll.
+    private static readonly TimeSpan JoinGrace = TimeSpan.FromSeconds(15);
+
     private readonly RecentReports recent = new(options);
     private Queue<LoadReport> repeats = new();
     private int current;
@@ -123,7 +126,7 @@ internal sealed partial class ReportClient(
                     continue;
                 }
 
-                Note(outcome, reason, warnings);
+                Note(outcome, reason, warnings, isJoining: delivered == 0 && time.GetElapsedTime(began) < JoinGrace);
                 (failures, warnings) = (0, 0);
                 buffer.Remove(report);
                 recent.Add(report, hasBacklog: buffer.Count > 0);
@@ -135,7 +138,7 @@ internal sealed partial class ReportClient(
         }
     }
 
-    private void Note(PostOutcome outcome, string reason, int failures)
+    private void Note(PostOutcome outcome, string reason, int failures, bool isJoining)
     {
         if (outcome == PostOutcome.Delivered)
         {
@@ -148,7 +151,7 @@ internal sealed partial class ReportClient(
         else
         {
             Interlocked.Increment(ref refused);
-            if (reason != told)
+            if (reason != told && !isJoining)
             {
                 // Once a second it would be the same.
                 told = reason;

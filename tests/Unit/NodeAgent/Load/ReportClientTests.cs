@@ -57,6 +57,27 @@ public sealed class ReportClientTests
         Assert.Equal(warnings, log.Sentences.Count(sentence => sentence.Contains("ServiceUnavailable", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("a 1", 0)]
+    [InlineData("a 2", 1)]
+    public async Task A_node_that_has_just_joined_logs_no_rejection(string fails, int errors)
+    {
+        var (options, time, buffer, log) = (new LoadOptions(), new FakeTimeProvider(), new ReportBuffer(10), new SaidLog<ReportClient>());
+        var instances = new Instances { Fails = fails, Failure = HttpStatusCode.Conflict };
+        using var http = new HttpClient(instances);
+        using var client = new ReportClient(options, buffer, new ExpectedLoad(options, time), http, [new Uri("http://a/")], time, log);
+        for (var sequence = 1; sequence <= 3; sequence++)
+        {
+            buffer.Add(new LoadReport("cluster", new(1), 1, sequence, 0, 1000, [], [], Status));
+        }
+
+        await client.StartAsync(default);
+        await instances.Posts.Reader.ReadAllAsync().FirstAsync(post => post == "a 3");
+        await client.StopAsync(default);
+
+        Assert.Equal(errors, log.Sentences.Count(sentence => sentence.Contains("rejects", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_backlog_is_kept_until_enough_reports_have_followed_at_the_usual_pace()
     {
@@ -88,6 +109,8 @@ public sealed class ReportClientTests
 
     private sealed class Instances : HttpMessageHandler
     {
+        public HttpStatusCode Failure { get; init; } = HttpStatusCode.ServiceUnavailable;
+
         public Channel<string> Posts { get; } = Channel.CreateUnbounded<string>();
 
         public required string Fails { get; init; }
@@ -97,7 +120,7 @@ public sealed class ReportClientTests
             await using var body = new GZipStream(await request.Content!.ReadAsStreamAsync(cancellationToken), CompressionMode.Decompress);
             var post = $"{request.RequestUri!.Host} {JsonSerializer.Deserialize<JsonElement>(body).GetProperty("sequence")}";
             Posts.Writer.TryWrite(post);
-            return new HttpResponseMessage(post == Fails ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.NoContent);
+            return new HttpResponseMessage(post == Fails ? Failure : HttpStatusCode.NoContent);
         }
     }
 }
