@@ -61,7 +61,9 @@ internal static class StandingPlan
     {
         static IEnumerable<Easing> OfPresent(Valuation plan) => Easing.Of(plan).Where(easing => easing.Set.Kind == ScenarioKind.Present);
 
-        return kept.Placement.Model.Input.Now - waiting.MadeAt < Young && OfPresent(kept).Any(left => left.After > 1 + PlanLimits.Far
+        var isSmall = 2 * better.Placement.Changes.Count >= 3 * waiting.ActionCount;
+        return isSmall && kept.Placement.Model.Input.Now - waiting.MadeAt < Young && OfPresent(kept).Any(left =>
+            left.After > 1 + PlanLimits.Far
             && OfPresent(better).Any(ended => ended.Subject.Index == left.Subject.Index && ended.After <= 1));
     }
 

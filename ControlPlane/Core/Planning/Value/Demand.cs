@@ -90,9 +90,10 @@ internal sealed class Demand
         // A subject within its limit keeps its present load, however young that is: a move must not count on room that is gone.
         var loads = LoadsOf(subject, present.Layers);
         var isCalm = subject.Base + loads[0] <= tolerance * subject.Limit;
+        var countsFrom = patience > 0 && HasImmovableSegment(subject) ? Math.Max(patience, PassingLoad.FewestSeconds) : patience;
         var layers = present.Ages.Select((period, k) =>
         {
-            var weight = Lifetime * Math.Max(0, period.To - Math.Max(period.From, patience));
+            var weight = Lifetime * Math.Max(0, period.To - Math.Max(period.From, countsFrom));
             var lasted = Math.Clamp((age - KeylessGraceSeconds - period.From) / (period.To - period.From), 0, 1);
             var keyless = double.Lerp(Math.Min(leastBase, subject.Base), subject.Base, lasted);
             var scenario = new Scenario(weight, 0) { Fixed = isCalm ? subject.Base + loads[0] - loads[k] : keyless };
@@ -103,6 +104,21 @@ internal sealed class Demand
         var first = Math.Max(0, Array.FindIndex(layers, layer => layer.Weight > 0));
         layers[first] = layers[first] with { Minutes = assumed.TotalMinutes };
         return new(ScenarioKind.Present, present.Layers, layers);
+    }
+
+    // A segment that would fill any other node is like work without a key: moving all else away pays only if it is no passing hot key.
+    private bool HasImmovableSegment(Subject subject)
+    {
+        if (placement.Model.NodeOf(subject) is not { IsSaturated: true } saturated)
+        {
+            return false;
+        }
+
+        var mostRoom = placement.Model.Resources.Select(node => node[0])
+            .Where(cpu => cpu.IsLimited && placement.Model.Members[cpu.Owner] is { TakesLoad: true } other && other != saturated)
+            .Max(cpu => (double?)(PlanLimits.Full * cpu.Capacity) - cpu.Base - LoadsOf(cpu, present.Served)[0]);
+        var largest = placement.CarriedBy(subject).Max(held => (double?)present.Layers.Means(held.Role, held.Segment)[0]);
+        return largest > mostRoom && largest > saturated.Member.Capacity.CpuMillicores / 2;
     }
 
     private ScenarioSet? ForecastOf(Subject subject)

@@ -9,13 +9,16 @@ namespace ShardConsole.ControlPlane.Core.Planning.Value;
 /// </summary>
 internal static class PassingLoad
 {
+    /// <summary>The least patience with load that may wander. It outlasts the one-minute window of a rate limiter.</summary>
+    public const double FewestSeconds = 75;
+
     /// <summary>A single poll shows only that there was a burst.</summary>
     private const double UsualSeconds = 5;
 
     /// <summary>The time from the beginning of a surprise to the end of its first moves, with some margin.</summary>
     private const double ReactionSeconds = 45;
 
-    private const double FewestSeconds = 75, MostSeconds = 165;
+    private const double MostSeconds = 165;
 
     /// <summary>A load that stayed for this long after the moves was worth them.</summary>
     private const double LastedSeconds = 280;

@@ -20,6 +20,19 @@ public sealed class SurpriseValueTests
     public void A_milder_surprise_has_to_be_older_to_get_a_plan(double load, int age, bool isPlanned) =>
         Assert.Equal(isPlanned, Planner.Run(Input(Rise(load, age)), Options).Plan is not null);
 
+    [Theory]
+    [InlineData(60, false)]
+    [InlineData(150, true)]
+    public void Other_keys_make_way_for_a_key_that_fits_nowhere_only_once_it_has_lasted(int age, bool isPlanned)
+    {
+        var input = Input((segment, ago) => segment == 0 && ago < age ? 720 : 31);
+        var members = input.Scores.Members.Select((node, i) => node with { IsSaturated = i == 0 });
+
+        var result = Planner.Run(input with { Scores = input.Scores with { Members = [.. members] } }, Options);
+
+        Assert.Equal(isPlanned, result.Plan is not null);
+    }
+
     [Fact]
     public void A_young_surprise_gets_a_short_round_and_a_requested_plan_does_all()
     {
