@@ -13,7 +13,7 @@ internal sealed class UsualShape(SeasonalBaseline days, UnusualStretches unusual
     /// <summary>The least ratio between forecast and median that is corrected.</summary>
     private const double MinFactor = 1.06;
 
-    /// <summary>For this part of a day, the forecast may follow the newest value instead.</summary>
+    /// <summary>For this part of a day, or for as long as a rise has lasted, the forecast may follow the newest value instead.</summary>
     private const int FollowedPerDay = 12;
 
     /// <summary>The least ratio that is corrected during that time, in which the ensemble knows more than other days do.</summary>
@@ -26,6 +26,7 @@ internal sealed class UsualShape(SeasonalBaseline days, UnusualStretches unusual
     public void Correct(ForecastPath path, bool hasPassingPeaks)
     {
         var tolerance = Math.Max(MinFactor, unusual.Noise);
+        var followedSteps = Math.Max(days.Day / FollowedPerDay, AgeOfRise(path.Horizon));
         for (var step = 1; step <= path.Horizon; step++)
         {
             var (target, level) = (days.Length - 1 + step, levels.At(step));
@@ -37,7 +38,7 @@ internal sealed class UsualShape(SeasonalBaseline days, UnusualStretches unusual
             }
 
             var forecast = (path.Point[step - 1] + days.Offset) / level;
-            var (follows, factor) = step <= days.Day / FollowedPerDay
+            var (follows, factor) = step <= followedSteps
                 ? (Followed(peers, step) / level, Math.Max(tolerance, NearFactor)) : (1, tolerance);
             var (above, below) = (forecast * factor / Math.Min(1, follows), forecast / factor / Math.Max(1, follows));
 
@@ -58,6 +59,17 @@ internal sealed class UsualShape(SeasonalBaseline days, UnusualStretches unusual
                 path.MoveTo(step, higher, days.Offset);
             }
         }
+    }
+
+    private int AgeOfRise(int limit)
+    {
+        var age = 0;
+        for (var i = days.Length - 1; i >= 0 && age < limit && days.Relative[i] > unusual.BurstFactor * days.Typical[i]; i--)
+        {
+            age++;
+        }
+
+        return age;
     }
 
     // The level at which the newest value lies, compared with the same days.

@@ -43,6 +43,22 @@ public sealed class RecordCeilingTests
         Assert.InRange(Forecast(values).Point.Max() / values.Max(), 1.02, 1.15);
     }
 
+    [Theory]
+    [InlineData(0, 6, 5)]
+    [InlineData(0, 30, 23)]
+    [InlineData(0.5f, 30, 23)]
+    public void A_tenant_that_has_woken_stays_awake_for_about_as_long_again(float floor, int hoursAwake, int hoursAhead)
+    {
+        var random = new Random(hoursAwake);
+        float[] values =
+        [
+            .. Enumerable.Range(-20 * Day, (20 * Day) + (hoursAwake * Hour))
+                .Select(i => (i < 0 ? floor : 50) * (0.9f + (0.2f * random.NextSingle()))),
+        ];
+
+        Assert.All(Forecast(values).Point.Take(hoursAhead * Hour), load => Assert.InRange(load, 25, 60));
+    }
+
     [Fact]
     public void An_idle_series_is_forecast_as_idle() => Assert.All(Forecast(new float[3 * Day]).Point, load => Assert.Equal(0, load));
 
