@@ -97,6 +97,26 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     /// <summary>"{tenant-3}"; null if no name dominates the segment.</summary>
     public string? NameOf(int segment) => KeyGroups().Segments.GetValueOrDefault(segment)?.Name;
 
+    /// <summary>"{tenant-3}, {tenant-7} and other keys", in the given order; null if no name dominates any of the segments.</summary>
+    public string? NamesOf(IEnumerable<SegmentId> segments, int most)
+    {
+        var names = segments.Select(segment => NameOf(segment.Value)).ToList();
+        var named = names.OfType<string>().Distinct().Take(most).ToList();
+        if (named.Count == 0)
+        {
+            return null;
+        }
+
+        // A bare key would read as a number or a word of the sentence.
+        var quoted = named.ConvertAll(name => name.AsSpan().ContainsAny('{', ':', '*') ? name : $"key “{name}”");
+        if (!names.TrueForAll(name => named.Contains(name!)))
+        {
+            quoted.Add("other keys");
+        }
+
+        return quoted.Count == 1 ? quoted[0] : $"{string.Join(", ", quoted.SkipLast(1))} and {quoted[^1]}";
+    }
+
     /// <summary>Valkey and Redis copy and confirm, where our nodes shadow and clean up.</summary>
     public string Phase(MigrationPhase phase) => (HasPrimaries, phase) switch
     {

@@ -32,6 +32,8 @@ internal sealed record ImportSettings(
     ImportShift Shift = ImportShift.Auto, int Amplify = 1, double WriteShare = 0, double SpreadSeconds = 0, bool OverMeasured = false, string Columns = "",
     string Zone = "UTC", TimeFormat TimeFormat = TimeFormat.Auto)
 {
+    public const int MostAmplify = 100_000;
+
     /// <summary>How the log is read.</summary>
     /// <exception cref="TimeZoneNotFoundException">The host has lost the zone's data since the import was queued.</exception>
     public ReadOptions Reading(bool isCommandLine) => new()
@@ -90,7 +92,7 @@ internal sealed record ImportSettings(
     /// <summary>All that is wrong with these settings, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {
-        if (Amplify is < 1 or > 100_000)
+        if (Amplify is < 1 or > MostAmplify)
         {
             yield return $"--amplify {Amplify} is outside 1..100000.";
         }

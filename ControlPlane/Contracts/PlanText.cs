@@ -175,23 +175,9 @@ internal static class PlanText
         finding is { Resource: FindingResource.Cpu, Kind: FindingKind.Overload or FindingKind.Saturation } && finding.At <= now
             ? HeatText.MainCause(ServerOf(finding, terms), withRemedy) : "";
 
-    // " of {tenant-3}, {tenant-7} and other keys", the hottest first.
-    private static string NamesOf(Plan plan, ClusterTerms terms)
-    {
-        var names = plan.Moves.OrderByDescending(move => move.PeakMillicores).Select(move => terms.NameOf(move.Segment.Value)).ToList();
-        var named = names.OfType<string>().Distinct().Take(2).ToList();
-        if (named.Count == 0)
-        {
-            return "";
-        }
-
-        var quoted = named.Select(InSentence);
-        return names.TrueForAll(name => named.Contains(name!))
-            ? $" of {string.Join(" and ", quoted)}" : $" of {string.Join(", ", quoted)} and other keys";
-    }
-
-    // A bare key would read as a number or a word of the sentence.
-    private static string InSentence(string name) => name.AsSpan().ContainsAny('{', ':', '*') ? name : $"key “{name}”";
+    private static string NamesOf(Plan plan, ClusterTerms terms) =>
+        terms.NamesOf(plan.Moves.OrderByDescending(move => move.PeakMillicores).Select(move => move.Segment), 2) is { } names
+            ? $" of {names}" : "";
 
     private static string KeysOf(Move move, ClusterTerms terms) =>
         terms.NameOf(move.Segment.Value) is null ? "" : $" Keys: {terms.Keys(move.Segment.Value)}.";

@@ -52,6 +52,18 @@ public sealed class EventsTests : ConsoleContext
     }
 
     [Fact]
+    public void A_learned_event_names_the_tenants_of_its_segments()
+    {
+        static HotSlot Tenant(int segment, string name) => new(null, segment, name, "n1", 10, 0.01, 0.1, 1, 100, true);
+        Cluster.Groups = new([], [], [], new Dictionary<int, HotSlot> { [3] = Tenant(3, "{shop}"), [8] = Tenant(8, "{feed}") });
+        Events.Proposals.Add(new EventProposalView(3, "daily 00:20", 140, "segments 3,7-8", 1.5, 6, 7, "open", Cluster.Now));
+
+        var page = RenderAs<EventsPage>("viewer");
+
+        Assert.Contains("on {shop}, {feed} and other keys (segments 3,7-8) for", page.Find(".learned p").TextContent);
+    }
+
+    [Fact]
     public async Task A_learned_event_is_answered()
     {
         Events.Proposals.Add(new EventProposalView(3, "daily 00:20", 140, "all", 1.5, 6, 7, "open", Cluster.Now));

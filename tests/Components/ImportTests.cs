@@ -32,6 +32,21 @@ public sealed class ImportTests : ConsoleContext
     }
 
     [Fact]
+    public async Task A_sampled_log_is_sent_with_its_sampling_once_that_is_a_whole_number()
+    {
+        Render<MudPopoverProvider>();
+        var page = RenderAs<ImportPage>("operator");
+        await ChooseAsync(page, "timestamp,key,op\n2026-03-01T08:00:00Z,a,GET\n");
+
+        await page.Find(".sample input[type=number]").InputAsync(new() { Value = "0.5" });
+        Assert.Contains("The sampling must be a whole number", TextOf(page), StringComparison.Ordinal);
+        await page.Find(".sample input[type=number]").InputAsync(new() { Value = "1000" });
+        await page.FindAll("button").Single(b => b.TextContent == "Import week.csv").ClickAsync(new());
+
+        page.WaitForAssertion(() => Assert.Equal(["upload week.csv 44 Auto times 1000 by ops-1"], Desks.Asked));
+    }
+
+    [Fact]
     public async Task A_file_that_is_no_log_is_refused_before_it_is_sent()
     {
         Render<MudPopoverProvider>();

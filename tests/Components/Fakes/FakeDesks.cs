@@ -135,7 +135,7 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
     {
         using var copy = new MemoryStream();
         await content.CopyToAsync(copy, cancellation);
-        return await Ask($"upload {fileName} {copy.Length} {settings.Shift}{(settings.OverMeasured ? " over measured" : "")}{(settings.Columns.Length > 0 ? " as " + settings.Columns : "")} by {by}", "1");
+        return await Ask($"upload {fileName} {copy.Length} {settings.Shift}{(settings.Amplify > 1 ? $" times {settings.Amplify}" : "")}{(settings.OverMeasured ? " over measured" : "")}{(settings.Columns.Length > 0 ? " as " + settings.Columns : "")} by {by}", "1");
     }
 
     public Task<Outcome> TakeBackAsync(long id, string by, CancellationToken cancellation) => Ask($"take import {id} back by {by}", null);

@@ -3,8 +3,10 @@ using Microsoft.AspNetCore.Components;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Events;
 
@@ -13,6 +15,7 @@ public sealed partial class EventsPage
 {
     /// <summary>Marks that fit into a day's cell.</summary>
     private const int MostMarks = 4;
+    private const int MostNames = 8;
     private static readonly string[] Views = ["month", "week", "list"];
     private static readonly string[] Week = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
@@ -146,6 +149,13 @@ public sealed partial class EventsPage
     }
 
     private void Pick(long id) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("event", id), replace: true);
+
+    private string ScopeText(string text) => EventScope.Parse(text, Slot.Count).Scope switch
+    {
+        { Segments: null } => "all segments",
+        { TaggedSlot: null, Segments: { } segments } when Terms.NamesOf(segments, MostNames) is { } names => $"{names} ({text})",
+        _ => text,
+    };
 
     private async Task EditAsync(EventView? view, string? scope)
     {

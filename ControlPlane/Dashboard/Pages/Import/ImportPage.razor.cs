@@ -37,6 +37,7 @@ public sealed partial class ImportPage
     private string? failure;
     private bool overMeasured;
     private ImportShift shift;
+    private double sampling = 1;
     private string zone = "UTC";
     private string names = "";
     private TimeFormat timeFormat;
@@ -66,9 +67,15 @@ public sealed partial class ImportPage
     // As REST takes it; empty: as the file says.
     private string Columns => columns is { IsComplete: true } ? columns.ToString() : names.Trim();
 
-    private ImportSettings Settings => new(shift, OverMeasured: overMeasured, Columns: Columns, Zone: zone.Trim(), TimeFormat: timeFormat);
+    private int Amplify => double.IsInteger(sampling) && sampling is >= 1 and <= ImportSettings.MostAmplify ? (int)sampling : 0;
+
+    private string? Problem => Amplify == 0 ? $"The sampling must be a whole number from 1 to {Show.Count(ImportSettings.MostAmplify)}."
+        : Settings.Problems().FirstOrDefault();
+
+    private ImportSettings Settings => new(shift, Amplify, OverMeasured: overMeasured, Columns: Columns, Zone: zone.Trim(), TimeFormat: timeFormat);
 
     private string ReadingQuery => (Columns.Length > 0 ? "&columns=" + Uri.EscapeDataString(Columns) : "")
+        + (Amplify > 1 ? $"&amplify={Amplify}" : "")
         + (zone != "UTC" ? "&zone=" + Uri.EscapeDataString(zone) : "")
         + (timeFormat != TimeFormat.Auto ? "&timeFormat=" + System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName(timeFormat.ToString()) : "");
 
@@ -104,7 +111,7 @@ public sealed partial class ImportPage
     /// <summary>Reads the beginning of the chosen file, so that a wrong one is seen before it is sent.</summary>
     private async Task LookAsync(IBrowserFile? file)
     {
-        (chosen, sample, columns, failure, names) = (null, null, null, null, "");
+        (chosen, sample, columns, failure, names, sampling) = (null, null, null, null, "", 1);
         if (file is null)
         {
             return;
@@ -142,7 +149,7 @@ public sealed partial class ImportPage
     }
 
     private void Preview() => sample = chosen is null ? null
-        : Settings.Problems().FirstOrDefault() is { } problem && sample is not null ? sample with { Failure = Show.Sentence(problem.TrimStart('-')) }
+        : Problem is { } problem && sample is not null ? sample with { Failure = Show.Sentence(problem.TrimStart('-')) }
         : LogSample.Of(head, head.Length == chosen.Size, (Settings.Problems().Any() ? new ImportSettings() : Settings).Reading(isCommandLine: false));
 
     private async Task ForgetAsync()
