@@ -136,6 +136,12 @@ internal sealed record PlanSummary(
     /// <summary>When its peaks, imbalance and minutes over the limits were last recomputed; null if they are the original ones. Until a plan starts, they follow the forecast.</summary>
     public DateTimeOffset? ReassessedAt { get; init; }
 
+    /// <summary>When its reason was last rewritten for newer load, while its moves stayed; null if it never was.</summary>
+    public DateTimeOffset? RestatedAt { get; init; }
+
+    /// <summary>The time of its reason.</summary>
+    internal DateTimeOffset StatedAt => RestatedAt ?? MadeAt;
+
     /// <summary>Hash of the plan that this one reverts; otherwise null.</summary>
     public string? Reverts { get; init; }
 

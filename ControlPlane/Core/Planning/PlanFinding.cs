@@ -131,4 +131,8 @@ internal sealed record PlanFinding(
 
     /// <summary>The values are the load that a saturated node serves, and its demand may be higher.</summary>
     public bool IsLowerBound { get; init; }
+
+    /// <summary>Whether the main finding is an overload of the last days or a risk, so that none is measured or predicted.</summary>
+    public static bool IsPrecaution(IReadOnlyList<PlanFinding> findings) =>
+        findings is [{ Basis: FindingBasis.History } or { Kind: FindingKind.Risk }, ..];
 }

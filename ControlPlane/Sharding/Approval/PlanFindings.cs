@@ -46,6 +46,9 @@ internal sealed record PlanFindings(
     /// <summary>The first sentence of the reason; null if it was not written separately.</summary>
     public string? Headline { get; init; }
 
+    /// <summary>Null while the plan's own reason holds.</summary>
+    public Restatement? Restated { get; init; }
+
     /// <summary>Hash of the plan that replaced this one while it was proposed.</summary>
     public string? ReplacedBy { get; init; }
 
@@ -132,6 +135,27 @@ internal sealed record PlanFindings(
             ? found with { BalanceAfter = null, Nodes = [.. Nodes.Select(n => n with { After = null })] } : found;
     }
 
+    /// <summary>The same with the newer reason and effect of a waiting plan. Its start and what policies judge it by stay.</summary>
+    public PlanFindings RestatedAs(PlanningResult current, DateTimeOffset now)
+    {
+        var found = Of(current, PolicyVerdict, now);
+        return Doubts is { IsLoadGuessed: true } ? this : this with
+        {
+            Restated = new(now, current.Reason),
+            Headline = found.Headline,
+            Causes = found.Causes,
+            CrossesAt = found.CrossesAt,
+            PlannedUntil = found.PlannedUntil,
+            Sizing = found.Sizing,
+            BalanceBefore = found.BalanceBefore,
+            BalanceAfter = found.BalanceAfter,
+            MinutesOverBefore = found.MinutesOverBefore,
+            MinutesOverAfter = found.MinutesOverAfter,
+            Nodes = found.Nodes,
+            Shards = found.Shards,
+        };
+    }
+
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)
     {
@@ -174,6 +198,9 @@ internal sealed record PlanFindings(
 
     private static double? Known(double value) => double.IsFinite(value) ? value : null;
 }
+
+/// <summary>A newer reason for a plan's unchanged moves.</summary>
+internal sealed record Restatement(DateTimeOffset At, string Reason);
 
 /// <summary>Predicted peak of a shard, and the sharding threshold at that time, in millicores.</summary>
 internal sealed record ShardFinding(ShardId Shard, double Before, double? After, double Threshold);

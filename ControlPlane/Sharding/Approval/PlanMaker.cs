@@ -162,7 +162,13 @@ internal sealed class PlanMaker(
             case PlanDecision.Propose { Result.Plan: { } plan } proposal:
                 await plans.ProposeAsync(plan, findings with { CutFrom = proposal.CutFrom }, by, cancellation);
                 return new Outcome(null, plan.Reason, plan.Hash);
-            case PlanDecision.Keep { Plan: var kept }:
+            case PlanDecision.Keep { Plan: var kept, Restated: var restated }:
+                if (restated is not null)
+                {
+                    var current = PlanText.Write(Sizing.AddTo(restated, input), input.Now, null, terms.Current);
+                    await plans.UpdateFindingsAsync(kept.Id, stored => stored.RestatedAs(current, input.Now), null, cancellation);
+                }
+
                 return new Outcome(null, PlanText.StillWaiting(kept.Id, kept.IsLowPriority), kept.Id);
             case PlanDecision.Wait or PlanDecision.Rest { Result.NoPlan: NoPlan.NoOverload } when UnansweredOverload(facts) is { } episode:
                 return await NothingToDoAsync(result.NoPlan == NoPlan.Unpaid ? result.Reason : PlanText.Observing(episode.Subject));

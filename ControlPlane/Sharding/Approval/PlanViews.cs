@@ -20,7 +20,7 @@ internal static class PlanViews
         var hotSpots = PlanHotSpots.Of(plan, hotNodes, comfortZone, fleet);
         var wait = PlanWaits.Of(plan, fleet, settings, now);
         return new PlanSummary(
-            plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
+            plan.Id, plan.State, plan.Plan.MadeAt, plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanStalls.Seconds(plan.Plan, fleet, settings.Planning),
             f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
@@ -61,6 +61,7 @@ internal static class PlanViews
             Eta = plan.Eta,
             Overdue = plan.IsOverdue(now),
             ReassessedAt = f.ReassessedAt,
+            RestatedAt = f.Restated?.At,
             Reverts = plan.Reverts,
             RetainedCopies = plan.Reverts is null || plan.State.IsEnded() ? 0 : plan.Plan.Moves.Count(m => ClusterMoves.Reversible(fleet.Migrations, m.Segment, m.To) is not null),
             Promise = f.Promise?.Promise,

@@ -25,6 +25,8 @@ internal sealed record StoredPlan(
     /// <summary>Set by <see cref="CurrentFindings"/> while the plan is open.</summary>
     public PlanEta? Eta { get; init; }
 
+    public string Reason => Findings.Restated?.Reason ?? Plan.Reason;
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
     /// <summary>Its main finding is an overload that no forecast showed, or a saturated node.</summary>
@@ -32,7 +34,7 @@ internal sealed record StoredPlan(
         && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
 
     /// <summary>It guards against overloads of the last days or against a risk, and none is predicted.</summary>
-    public bool IsPrecaution => IsForPast || Findings.Causes is [{ Kind: FindingKind.Risk }, ..];
+    public bool IsPrecaution => PlanFinding.IsPrecaution(Findings.Causes);
 
     public bool IsForPast => Findings.Causes is [{ Basis: FindingBasis.History }, ..];
 
@@ -109,14 +111,19 @@ internal sealed record StoredPlan(
         }
 
         // A plan for an overload that had already begun is late only after the time that it was planned for.
-        var due = crossing > Plan.MadeAt ? crossing : Plan.MadeAt + (Findings.Basis ?? PlanBasis.Forecast).Ahead;
+        var statedAt = Findings.Restated?.At ?? Plan.MadeAt;
+        var due = crossing > statedAt ? crossing : statedAt + (Findings.Basis ?? PlanBasis.Forecast).Ahead;
         return (Log.FirstOrDefault(l => l.State == PlanState.Running)?.At ?? (State.IsEnded() ? null : now)) >= due;
     }
 
     public bool IsScheduledByPolicy(DateTimeOffset now) => State == PlanState.Scheduled && StartAt > now && ApprovedByPolicy is not null;
 
-    public OpenPlan AsOpen(DateTimeOffset now) =>
-        new(Id, State, Plan, IsScheduledByPolicy(now)) { Basis = Findings.Basis ?? PlanBasis.Forecast, IsPrecaution = IsPrecaution };
+    public OpenPlan AsOpen(DateTimeOffset now) => new(Id, State, Plan, IsScheduledByPolicy(now))
+    {
+        Basis = Findings.Basis ?? PlanBasis.Forecast,
+        IsPrecaution = IsPrecaution,
+        RestatedAt = Findings.Restated?.At,
+    };
 
     /// <summary>Changes with every change of state.</summary>
     public string Etag => $"\"{Id[..8]}-{Version}\"";

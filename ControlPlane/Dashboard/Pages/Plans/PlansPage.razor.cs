@@ -57,7 +57,7 @@ public sealed partial class PlansPage
         Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.ActionCount, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
         p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came)
     {
-        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.MadeAt)).TrimEnd('.')
+        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.StatedAt)).TrimEnd('.')
             .Replace(" is predicted", " was predicted", StringComparison.Ordinal),
         ReplacedBy = p.ReplacedBy,
     })];
@@ -152,7 +152,7 @@ public sealed partial class PlansPage
         await ReloadAsync();
     }
 
-    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText(plan.Drift ?? plan.Reason, plan.MadeAt));
+    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText(plan.Drift ?? plan.Reason, plan.StatedAt));
 
     private string StateWords(PlanSummary plan) => plan.State == PlanState.Scheduled && plan.StartAt is { } at ? $"Scheduled {Zone.When(at, Queries.Summary().Now)}" : plan.State.Label();
 

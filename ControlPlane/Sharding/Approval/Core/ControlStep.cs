@@ -13,6 +13,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// </summary>
 internal static class ControlStep
 {
+    private static readonly TimeSpan ReasonLasts = TimeSpan.FromHours(1);
+
     public static PlanDecision Decide(PlanFacts facts)
     {
         // A scheduled plan counts as done, so no other would answer a peak that comes early. A time that a person chose is kept.
@@ -45,7 +47,7 @@ internal static class ControlStep
 
         if (Standing(facts, result) is { } kept)
         {
-            return new PlanDecision.Keep(result, kept);
+            return new PlanDecision.Keep(result, kept) { Restated = IsEarly(facts) ? null : Restated(kept, facts, result) };
         }
 
         if (result.Plan is not null)
@@ -91,12 +93,7 @@ internal static class ControlStep
 
     private static OpenPlan? Standing(PlanFacts facts, PlanningResult result)
     {
-        // A plan whose overload has ended still says that it is due, so it gives way to one that names the past.
-        var isPrecaution = result.Findings is [{ Basis: FindingBasis.History }, ..];
-        bool IsOutdated(OpenPlan open) => isPrecaution && !open.IsPrecaution && !StandingPlan.IsUseful(
-            Valuation.Of(open.Plan, facts.Input.For(open.Basis) with { History = null }, facts.Settings.Planning));
-
-        var proposed = facts.Open.Where(open => open is { State: PlanState.Proposed, IsLowPriority: false } && !IsOutdated(open)).ToList();
+        var proposed = facts.Open.Where(open => open is { State: PlanState.Proposed, IsLowPriority: false }).ToList();
         if (result.Plan is { } plan && proposed.Find(open => IsSame(open.Plan, plan)) is { } same)
         {
             return same;
@@ -108,6 +105,21 @@ internal static class ControlStep
             || (open.Plan.Kind == Planner.Predictive && input.Scores.Reactive is null));
         return input.Only is null && waiting is not null
             && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, facts.Settings.Planning) ? waiting : null;
+    }
+
+    // A standing plan keeps its moves, but must not call an overload due that has ended, nor one past that is due.
+    private static PlanningResult? Restated(OpenPlan kept, PlanFacts facts, PlanningResult newest)
+    {
+        var isOld = facts.Input.Now - (kept.RestatedAt ?? kept.Plan.MadeAt) >= ReasonLasts;
+        if (facts.Input.Only is not null || (!isOld && PlanFinding.IsPrecaution(newest.Findings) == kept.IsPrecaution))
+        {
+            return null;
+        }
+
+        var (input, options) = (facts.Input.For(kept.Basis), facts.Settings.Planning);
+        var current = Planner.Evaluate(input, options, kept.Plan.Moves, kept.Plan.Transfers, newest.PlannedUntil);
+        var relieves = current is { Plan: not null, Findings: [var main, ..] } && main.After < main.Before;
+        return relieves && (isOld || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution) ? current : null;
     }
 
     private static PlanDecision WithoutPlan(PlanFacts facts, PlanningResult result)

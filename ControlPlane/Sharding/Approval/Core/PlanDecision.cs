@@ -19,7 +19,11 @@ internal abstract record PlanDecision(PlanningResult Result)
         : PlanDecision(Result);
 
     /// <summary>Leave a plan waiting for approval, because the result is not clearly better.</summary>
-    public sealed record Keep(PlanningResult Result, OpenPlan Plan) : PlanDecision(Result);
+    public sealed record Keep(PlanningResult Result, OpenPlan Plan) : PlanDecision(Result)
+    {
+        /// <summary>What the waiting plan would do now, if its stored reason is outdated.</summary>
+        public PlanningResult? Restated { get; init; }
+    }
 
     /// <summary>Store nothing until more is measured.</summary>
     public sealed record Wait(PlanningResult Result) : PlanDecision(Result);

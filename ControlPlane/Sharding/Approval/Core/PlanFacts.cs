@@ -16,6 +16,9 @@ internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDe
     /// <summary>Its reason is an overload of the last days.</summary>
     public bool IsPrecaution { get; init; }
 
+    /// <summary>When its reason was last rewritten; null if it never was.</summary>
+    public DateTimeOffset? RestatedAt { get; init; }
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 }
 

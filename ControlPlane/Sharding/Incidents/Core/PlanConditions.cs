@@ -48,7 +48,7 @@ internal static class PlanConditions
                 {
                     Instance = Show.Word(group),
                     Group = group,
-                    Cause = plan.Damage ?? plan.Plan.Reason,
+                    Cause = plan.Damage ?? plan.Reason,
                 };
             }
             else if (plan is { State: PlanState.Running, Findings.Wait: { } wait }

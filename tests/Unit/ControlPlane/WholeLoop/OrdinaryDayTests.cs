@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
@@ -113,15 +114,29 @@ public sealed class OrdinaryDayTests
     [Theory]
     [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
-    public async Task A_plan_that_waits_for_a_person_stays_the_same_and_expires_when_its_load_has_ended(int seed)
+    public async Task A_plan_that_waits_for_a_person_stays_the_same_and_is_not_due_once_its_load_has_ended(int seed)
     {
         var day = new Day(seed);
         var scenario = day.With((tenant, minute) => day.Viral(tenant, 0, minute is < 0 or > 6 ? 0 : 0.95), 17);
 
         var run = await PlayAsync(scenario with { Policy = Policy with { Enabled = false } });
 
-        Assert.True(run.Proposed.Where(plan => plan.Findings[0].Recurrence is null)
-            .ToList() is [{ State: PlanState.Expired }], run.ToString());
+        Assert.True(
+            run.Proposed.ToList() is [var only] && (only.State == PlanState.Expired || PlanFinding.IsPrecaution(only.Findings)),
+            run.ToString());
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_waiting_plan_whose_long_overload_has_ended_stays_and_names_the_past()
+    {
+        var day = new Day(2);
+        var scenario = day.With((tenant, minute) => day.Viral(tenant, 0, minute is < 0 or > 30 ? 0 : 0.95), 50);
+
+        var run = await PlayAsync(scenario with { Policy = Policy with { Enabled = false } });
+
+        Assert.True(run.Proposed.ToList() is [{ State: PlanState.Proposed, RestatedAt: not null, Overdue: false }], run.ToString());
+        Assert.Contains("was above 85 %", run.Proposed.Single().Reason);
     }
 
     [Fact]
