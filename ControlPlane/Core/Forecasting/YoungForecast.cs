@@ -32,15 +32,18 @@ internal static class YoungForecast
         double[] values = [.. state.Values.Take(state.Length).Select(value => (double)Math.Abs(value))];
         double[] changes = [.. values.Skip(1).Zip(values, (next, value) => next - value)];
         var isKnown = changes.Length >= HistoryPerStep;
-        var rise = isKnown ? Math.Max(0, changes.TakeLast(RecentSteps).Median()) : 0;
         var highest = values.TakeLast(RecentSteps).Max();
         var noise = isKnown ? DeviationsPerMedian * changes.Select(Math.Abs).Median() : AssumedNoise * highest;
+
+        // A burst that has ended is no level, and its steps are no trend.
+        var level = Math.Min(highest, Math.Max(values[^1], values.Median()) + (2 * noise));
+        var rise = isKnown && level == highest ? Math.Max(0, changes.TakeLast(RecentSteps).Median()) : 0;
         var supported = Math.Clamp(state.Length / HistoryPerStep, 1, ForecastSteps.Fine);
 
         for (var step = path.Horizon; step >= 1; step--)
         {
             var source = Math.Min(step, supported);
-            var mean = Math.Min(path.Mean[source - 1], highest + (rise * source));
+            var mean = Math.Min(path.Mean[source - 1], level + (rise * source));
             var deviation = Math.Min(path.Sd[source - 1], noise);
             (path.Point[step - 1], path.Mean[step - 1], path.Sd[step - 1]) = (mean, mean, deviation);
             for (var q = 0; q < ForecastPath.Levels.Length; q++)
