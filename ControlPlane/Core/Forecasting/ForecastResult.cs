@@ -22,6 +22,11 @@ internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, Fo
 
     /// <summary>Each segment's <see cref="SegmentForecast.Usual"/>. It is empty whenever <see cref="Path"/> is.</summary>
     public IReadOnlyList<float> Usual { get; init; } = [];
+
+    /// <summary>The share of <see cref="MeanPath"/> that earlier forecasts did not have; empty if nothing is known against it.</summary>
+    public IReadOnlyList<float[]> Unsettled { get; init; } = [];
+
+    public float UnsettledAt(int bucket, int segment) => Unsettled.Count > 0 ? Unsettled[bucket][segment] : 0;
 }
 
 /// <summary>

@@ -19,6 +19,7 @@ internal sealed class DemandEstimator
 
     private readonly ScoreInput input;
     private readonly ScoringOptions options;
+    private readonly bool isLikely;
     private readonly ForecastGap? gap;
     private readonly OwnedSegments owned;
     private readonly IReadOnlySet<NodeId> alive;
@@ -26,9 +27,9 @@ internal sealed class DemandEstimator
     private readonly TimeSpan lasts;
     private readonly double noiseMillicores;
 
-    public DemandEstimator(ScoreInput input, ScoringOptions options)
+    public DemandEstimator(ScoreInput input, ScoringOptions options, bool isLikely = false)
     {
-        (this.input, this.options, gap) = (input, options, GapOf(input));
+        (this.input, this.options, this.isLikely, gap) = (input, options, isLikely, GapOf(input));
         (owned, alive) = (OwnedSegments.Of(input.Map), Placement.Alive(input.Members));
         ledByNode = [.. input.Map.Shards.GroupBy(LeaderOf).Select(led => led.SelectMany(shard => owned.Of(shard.Id)).ToArray())];
         lasts = TimeSpan.FromMinutes(options.ReactiveHorizonMinutes);
@@ -114,7 +115,7 @@ internal sealed class DemandEstimator
 
     private Outlook ReadForecast()
     {
-        var field = ForecastField.Of(input, owned, options);
+        var field = ForecastField.Of(input, owned, options, isLikely);
         ResplitSampledNodes(field);
         float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(segment => TrustOf(input, segment))];
         Array.ForEach(ledByNode, led => FieldEdits.CapSpread(field, led, options.MostVague, input.Now, trust));
@@ -132,12 +133,8 @@ internal sealed class DemandEstimator
 
     private Outlook WithLikely(MeasuredLoad measured, bool mayRaise)
     {
-        Outlook Likely()
-        {
-            var cpu = input.Cpu!.MeanPath.Count > 0 ? input.Cpu with { Path = input.Cpu.MeanPath } : input.Cpu;
-            return new DemandEstimator(input with { Cpu = cpu }, options with { Quantile = 0.5, MostVague = 0 })
-                .Corrected(measured, mayRaise);
-        }
+        Outlook Likely() =>
+            new DemandEstimator(input, options with { Quantile = 0.5, MostVague = 0 }, isLikely: true).Corrected(measured, mayRaise);
 
         return Corrected(measured, mayRaise) with { Likely = gap is null ? new(Likely) : null };
     }

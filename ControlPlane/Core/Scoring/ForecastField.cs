@@ -9,20 +9,25 @@ internal static class ForecastField
     /// <summary>The spread of a segment that has no forecast, relative to its measured load.</summary>
     private const float UnknownSpread = 0.5f;
 
+    /// <summary>An unsettled rise adds this many times its size to the error, since a forecast that jumps tends to jump back.</summary>
+    private const float DoubtOfRise = 4;
+
     /// <param name="input">Its CPU forecast reaches beyond now and fits the map.</param>
-    public static LoadField Of(ScoreInput input, OwnedSegments owned, ScoringOptions options)
+    /// <param name="isLikely">For people: without possible peaks, and with the errors that decide whether an overload is predicted.</param>
+    public static LoadField Of(ScoreInput input, OwnedSegments owned, ScoringOptions options, bool isLikely = false)
     {
-        var cpu = input.Cpu!;
+        var cpu = isLikely && input.Cpu!.MeanPath.Count > 0 ? input.Cpu with { Path = input.Cpu.MeanPath } : input.Cpu!;
+        var factors = cpu.Risk.Loadings.Count + (isLikely ? 1 : 0);
         var follower = input.FollowerCpu?.Frame.Mean[0].Length == input.Map.SegmentCount ? input.FollowerCpu : null;
         var steps = OutlookStep.Of(cpu, input.Now, TimeSpan.FromHours(options.HorizonHours));
         var field = new LoadField(
-            [.. steps.Select(step => step.Start)], [.. steps.Select(step => step.Span)], input.Map.SegmentCount, cpu.Risk.Loadings.Count,
+            [.. steps.Select(step => step.Start)], [.. steps.Select(step => step.Span)], input.Map.SegmentCount, factors,
             Normal.InvCDF(0, 1, options.Quantile));
 
         // The learned correction of the upper tail holds for the 90th percentile. Above it, rare peaks dominate.
         var rare = Math.Clamp((options.Quantile - 0.9) / 0.09, 0, 1);
-        var lead = Columns.Of(cpu);
-        var follow = follower is null ? null : Columns.Of(follower);
+        var lead = Columns.Of(cpu, factors);
+        var follow = follower is null ? null : Columns.Of(follower, factors);
         int[][] groups = [.. input.Map.Shards.Select(shard => owned.Of(shard.Id))];
         foreach (var segments in groups)
         {
@@ -42,8 +47,11 @@ internal static class ForecastField
                     }
 
                     var height = mean > 0 ? path[segment] / mean : 1;
-                    lead.Copy(field, LoadRole.Lead, segment, k, source, height, widening);
-                    follow?.Copy(field, LoadRole.Follow, segment, k, source, height, widening);
+                    var scale = isLikely
+                        ? new Scale(height, height * widening, DoubtOfRise * cpu.UnsettledAt(bucket, segment))
+                        : new Scale(height, widening, 0);
+                    lead.Copy(field, LoadRole.Lead, segment, k, source, scale);
+                    follow?.Copy(field, LoadRole.Follow, segment, k, source, scale);
                 }
             }
         }
@@ -81,27 +89,37 @@ internal static class ForecastField
         }
     }
 
-    private sealed record Columns(float[][] Mean, float[][] Deviation, float[][][] Loadings)
+    /// <param name="Doubt">A further error, relative to the load. That of different segments adds up.</param>
+    private readonly record struct Scale(float Mean, float Error, float Doubt);
+
+    private sealed record Columns(float[][] Mean, float[][] Deviation, float[][][] Loadings, int Factors)
     {
-        private readonly float[] shared = new float[Loadings.Length];
+        private readonly float[] shared = new float[Factors];
 
-        public static Columns Of(ForecastResult forecast) =>
-            new(All(forecast.Frame.Mean), All(forecast.Risk.Sd), [.. forecast.Risk.Loadings.Select(All)]);
+        public static Columns Of(ForecastResult forecast, int factors) =>
+            new(All(forecast.Frame.Mean), All(forecast.Risk.Sd), [.. forecast.Risk.Loadings.Select(All)], factors);
 
-        public void Copy(LoadField field, LoadRole role, int segment, int step, int source, float height, float widening)
+        public void Copy(LoadField field, LoadRole role, int segment, int step, int source, Scale scale)
         {
             if (float.IsNaN(Mean[source][segment]))
             {
                 return;
             }
 
-            for (var factor = 0; factor < shared.Length; factor++)
+            for (var factor = 0; factor < Loadings.Length; factor++)
             {
-                shared[factor] = widening * Loadings[factor][source][segment];
+                shared[factor] = scale.Error * Loadings[factor][source][segment];
             }
 
-            field.SetMean(role, segment, step, height * Mean[source][segment]);
-            field.SetSpread(role, segment, step, widening * Deviation[source][segment], shared);
+            var (mean, deviation) = (scale.Mean * Mean[source][segment], scale.Error * Deviation[source][segment]);
+            if (Factors > Loadings.Length)
+            {
+                shared[^1] = scale.Doubt * mean;
+                deviation = MathF.Sqrt((deviation * deviation) + (shared[^1] * shared[^1]));
+            }
+
+            field.SetMean(role, segment, step, mean);
+            field.SetSpread(role, segment, step, deviation, shared);
         }
 
         // By index, so that a derived forecast caches its columns.

@@ -40,7 +40,7 @@ internal sealed partial class ForecastJob(
     private static readonly LoadMetric[] Others =
         [LoadMetric.FollowerCpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
 
-    private readonly SharedTurns turns = new(() => HashCode.Combine(history.ReadSourcesVersion(), CalendarVersion(calendar, settings)));
+    private readonly SharedTurns turns = new(() => VersionOf(history, calendar, settings));
 
     // Guards what was learnt: one turn or one question at a time.
     private readonly SemaphoreSlim learning = new(1);
@@ -49,6 +49,9 @@ internal sealed partial class ForecastJob(
     private volatile bool awaitsHistory;
     private double learntShare = 1;
     private MetricLearner[]? learners;
+
+    /// <summary>The versions of what the newest forecast was made from; null while some of its segments were untrained.</summary>
+    private int? madeFrom;
     private readonly StreamOptions streams = new() { Zone = options.Zone };
 
     /// <inheritdoc/>
@@ -158,6 +161,9 @@ internal sealed partial class ForecastJob(
         }
     }
 
+    private static int VersionOf(HistoryStore history, EventLearner calendar, SettingsStore settings) =>
+        HashCode.Combine(history.ReadSourcesVersion(), CalendarVersion(calendar, settings));
+
     private static int CalendarVersion(EventLearner calendar, SettingsStore settings) =>
         HashCode.Combine(calendar.Version, settings.Now.Values.ForecastModel);
 
@@ -201,6 +207,7 @@ internal sealed partial class ForecastJob(
         streams.Forced = Experts.NumberOf(settings.Now.Values.ForecastModel);
         learners ??= Learners();
         await calendar.TurnAsync(learners[0].Learnt?.Fleet.End ?? now, now, ForecastInput.Floor(oldest), cancellation);
+        var inputs = VersionOf(history, calendar, settings);
         var events = await calendar.EventsAsync(cancellation);
         var (results, reports) = (new List<ForecastResult>(), new Dictionary<LoadMetric, HorizonReport>());
         foreach (var learner in learners)
@@ -223,6 +230,8 @@ internal sealed partial class ForecastJob(
 
         // Set before the forecast is saved: whoever is told of the new forecast finds its skill.
         whole = reports;
+        results[0] = ForecastRevisions.After(madeFrom == inputs ? store.LatestResult(LoadMetric.Cpu) : null, result);
+        madeFrom = fleet.Waiting == 0 ? inputs : null;
         await store.SaveAsync(results, cancellation);
         Made(log, now, fleet.SegmentCount, fleet.HistoryDays, realTime.GetElapsedTime(started).TotalSeconds, double.IsNaN(result.Skill.HourAhead) ? "not known yet" : result.Skill.HourAhead.ToString("0.00", CultureInfo.InvariantCulture));
         return true;

@@ -11,11 +11,15 @@ internal static class ProductVersion
 
     public static ForecastResult WithMeanPath(ForecastResult forecast, float[][] path) => forecast;
 
+    public static ForecastResult After(ForecastResult? previous, ForecastResult next) => next;
+
     public static ScoreBoard Shown(ScoreBoard board) => board;
 #else
     public static IReadOnlyList<float[]> MeanPathOf(ForecastResult forecast) => forecast.MeanPath;
 
     public static ForecastResult WithMeanPath(ForecastResult forecast, float[][] path) => forecast with { MeanPath = path };
+
+    public static ForecastResult After(ForecastResult? previous, ForecastResult next) => ForecastRevisions.After(previous, next);
 
     /// <summary>The scores that the console shows.</summary>
     public static ScoreBoard Shown(ScoreBoard board) => board.Likely();

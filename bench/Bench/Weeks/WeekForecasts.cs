@@ -14,6 +14,7 @@ internal sealed class WeekForecasts(WeekCase week, string path) : IDisposable
 
     private readonly BinaryReader reader = new(File.OpenRead(path));
     private readonly int[] active = ActiveIn(week);
+    private ForecastResult? newest;
 
     private int SegmentCount => week.Layout.Owners.Length;
 
@@ -56,7 +57,7 @@ internal sealed class WeekForecasts(WeekCase week, string path) : IDisposable
         };
         var risk = new ForecastRisk(ReadLoads(), [ReadLoads()]) { Upper = upper };
         var cpu = new ForecastResult(frame, risk, skill, coverage, days) { Path = ReadLoads(), Usual = usual };
-        cpu = ProductVersion.WithMeanPath(cpu, ReadLoads());
+        cpu = newest = ProductVersion.After(newest, ProductVersion.WithMeanPath(cpu, ReadLoads()));
         float[][] Flat(double load) => [.. Enumerable.Repeat<float[]>([(float)load], SegmentCount)];
         var followerShare = week.Layout.HasFollowers ? week.Layout.FollowerShare : 0;
         return [cpu, ForecastEngine.Derive(cpu, Flat(1), LoadMetric.FollowerCpu, Flat(followerShare))];

@@ -34,8 +34,12 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
             schedule = schedule with { Starts = Schedule.At(after, input.Now).Starts };
         }
 
+        // A plan for a predicted overload can also hold moves for the past.
+        ActionCause Revised(Change action, ActionCause cause) =>
+            isForPast || cause is { Source.Kind: FindingKind.Busiest, MakesRoomFor: null } ? PastCause(action, cause) : cause;
+
         var report = new PlanReport(after, steps, options);
-        var result = report.WithPlan(kind, schedule, isForPast ? PastCause : null, Findings(report.Overloads, main));
+        var result = report.WithPlan(kind, schedule, Revised, Findings(report.Overloads, main));
         var figures = result.Figures with
         {
             GainMinutes = easings.Select(easing => easing.Minutes).DefaultIfEmpty().Max(),

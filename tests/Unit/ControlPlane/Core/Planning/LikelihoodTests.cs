@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 
@@ -67,6 +68,33 @@ public sealed class LikelihoodTests
         Assert.Equal((null, ClusterCase.Now.AddHours(8)), (node.CrossesAt, node.RiskAt));
         Assert.Equal(300, node.Peak, 1);
         Assert.InRange(node.Range!.High, 1050, 1100);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    [InlineData(6, false)]
+    [InlineData(24, true)]
+    public void A_peak_that_earlier_forecasts_lacked_is_a_risk_until_it_has_settled(int forecastsSince, bool isPredicted)
+    {
+        var input = Peaking(300, 0.02).Input();
+        ForecastResult Made(int ago, float peak)
+        {
+            float[][] path = [.. Enumerable.Range(-ago, 288).Select(bucket => (float[])[bucket == 100 ? peak : 150, 150, 10])];
+            var frame = input.Cpu!.Frame with { MadeAt = input.Cpu.Frame.MadeAt.AddMinutes(-5 * ago) };
+            return input.Cpu with { Frame = frame, Path = path, MeanPath = path };
+        }
+
+        var cpu = Made(forecastsSince, forecastsSince == 0 ? 900 : 150);
+        for (var ago = forecastsSince - 1; ago >= 0; ago--)
+        {
+            cpu = ForecastRevisions.After(cpu, Made(ago, 900));
+        }
+
+        var node = Scorer.Run(input with { Cpu = cpu }, new ScoringOptions { ThresholdMillicores = 5000 }).Likely().Nodes[0];
+
+        Assert.Equal(1050, node.Peak, 1);
+        Assert.Equal((isPredicted, !isPredicted), (node.CrossesAt is not null, node.RiskAt is not null));
     }
 
     [Theory]

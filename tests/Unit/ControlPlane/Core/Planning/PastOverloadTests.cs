@@ -23,6 +23,18 @@ public sealed class PastOverloadTests
     }
 
     [Fact]
+    public void In_a_plan_for_a_predicted_overload_a_move_for_the_past_states_its_share_of_the_past_peak()
+    {
+        var input = new ClusterCase { Nodes = 4, Shards = 4, Threshold = 840 }.With(1, 0, 0, 100).With(2, 100).With(3, 500, 500).With(4, 10)
+            .Plan().WithHistory((segment, ago) => segment < 2 && IsBurst(ago, 3) ? 450 : 100);
+
+        var result = Worded.Run(input, Options);
+
+        Assert.StartsWith("n3 is ", result.Reason);
+        Assert.StartsWith("45", Assert.Single(result.Plan!.Moves, move => move.From == ClusterCase.Shard(1)).Reason);
+    }
+
+    [Fact]
     public void It_names_the_past_peak_that_it_leaves()
     {
         var input = Calm().WithHistory((segment, ago) => IsBurst(ago, 3) && segment < 2 ? 450 : ago == 40 && segment == 5 ? 950 : 100);
