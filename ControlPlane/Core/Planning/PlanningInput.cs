@@ -75,6 +75,9 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>When a person last rejected, stopped or reverted a plan. Overloads before that are no reason for another.</summary>
     public DateTimeOffset DismissedAt { get; init; }
 
+    /// <summary>Multiplies the price of moves, while a policy's daily budget is running out.</summary>
+    public double Scarcity { get; init; } = 1;
+
     /// <summary>A predicted overload with less confidence is no reason for a move.</summary>
     public double MinConfidence { get; init; }
 

@@ -28,8 +28,13 @@ internal static class Likelihood
 
     /// <summary>The range of the load in the step of its likely peak.</summary>
     /// <param name="highestScore">The peak of the load score, which also covers peaks that may or may not come.</param>
-    public static PeakRange RangeOf(LoadSum sum, int peak, double highestScore) =>
-        new(Math.Max(0, sum.Mean(peak) - (LoadSum.Quantile90 * sum.Sd(peak))), Math.Max(sum.Mean(peak), highestScore));
+    public static PeakRange RangeOf(LoadSum sum, int peak, double highestScore)
+    {
+        // The peak is no lower than a step that is more certain.
+        var low = Enumerable.Range(0, sum.Means.Length).Where(step => sum.Mean(step) <= sum.Mean(peak))
+            .Max(step => sum.Mean(step) - (LoadSum.Quantile90 * sum.Sd(step)));
+        return new(Math.Max(0, low), Math.Max(sum.Mean(peak), highestScore));
+    }
 }
 
 /// <summary>The range of a predicted peak: from its 10th percentile to its load score.</summary>

@@ -50,7 +50,7 @@ internal sealed class CopyPrice
         var moves = changes is [{ IsTransfer: false }] ? changes : Array.FindAll(changes.ToArray(), change => !change.IsTransfer);
 
         // Joining co-accesses makes a move cheaper, but never free.
-        var copying = Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
+        var copying = model.Input.Scarcity * Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
         var perTransfer = PerTransfer * (model.Input.BalancesLeaders ? options.MinReliefPerSteering / UsualBalancingRelief : 1);
         return Math.Max(1e-6, (perTransfer * (changes.Length - moves.Length)) + (copying * options.MinReliefPerCopy / UsualRelief));
     }

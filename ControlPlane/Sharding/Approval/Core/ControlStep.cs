@@ -35,7 +35,7 @@ internal static class ControlStep
     private static PlanDecision Search(PlanFacts facts)
     {
         var settling = facts.Occasion == PlanOccasion.Due ? SearchScope.Settling(facts) : [];
-        var input = facts.Input.Restraining(settling);
+        var input = facts.Input.Restraining(settling) with { Scarcity = PolicySearch.Scarcity(facts) };
 
         // The refusals would call the segments of a settling node pinned.
         var options = settling.Count > 0 ? facts.Settings.Planning with { MaxRefusals = 0 } : facts.Settings.Planning;

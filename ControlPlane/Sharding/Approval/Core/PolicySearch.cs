@@ -6,6 +6,11 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <summary>Finds the best plan that a policy may approve now.</summary>
 internal static class PolicySearch
 {
+    private const double MostScarcity = 16;
+
+    /// <summary>With less of its budget left, a policy has nothing to save, and people get plans at the usual price.</summary>
+    private const double SpentShare = 0.02;
+
     /// <summary>Null if no policy approves any, or if none of it is due yet.</summary>
     /// <param name="input">What the planner made <paramref name="whole"/> from.</param>
     /// <param name="whole">The plan for the whole need.</param>
@@ -25,6 +30,24 @@ internal static class PolicySearch
         }
 
         return Best(facts, input, whole);
+    }
+
+    /// <summary>
+    /// The factor on the price of moves. It rises once half of a daily budget is spent, so that an hour of slight gains in a full cluster
+    /// leaves enough for the next real overload.
+    /// </summary>
+    public static double Scarcity(PlanFacts facts)
+    {
+        double ShareLeft(AutoApplyPolicy policy) => policy.MaxBytesPerDay is > 0 and var budget
+            ? 1 - ((double)(facts.SpentBytes?.GetValueOrDefault(policy.Name) ?? 0) / budget) : 1;
+
+        var left = facts.Settings.Values.Policies.Where(policy => policy.Enabled).Select(ShareLeft).DefaultIfEmpty(1).Max();
+        if (facts.Occasion != PlanOccasion.Due || !facts.Settings.Values.AutoApply || left < SpentShare)
+        {
+            return 1;
+        }
+
+        return Math.Clamp(0.25 / (left * left), 1, MostScarcity);
     }
 
     /// <summary>What policies judge a result by.</summary>

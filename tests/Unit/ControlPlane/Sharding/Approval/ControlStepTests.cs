@@ -164,6 +164,23 @@ public sealed class ControlStepTests
         Assert.Equal(isOvertaken, decision.Withdrawn.Contains((plan.Hash, Withdrawal.Overtaken)));
     }
 
+    [Theory]
+    [InlineData(0, 400, true)]
+    [InlineData(9, 400, false)]
+    [InlineData(9, 500, true)]
+    public void The_rest_of_a_daily_budget_is_kept_for_severe_overloads(int spentGb, double segmentLoad, bool isApproved)
+    {
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 840, HasForecast = false }
+            .With(1, segmentLoad, segmentLoad).Plan();
+        var policy = new AutoApplyPolicy("all", true, 100, long.MaxValue, 0, 0) { MaxBytesPerDay = 10_000_000_000 };
+        var facts = Facts(input, People with { Values = Start.Values with { Policies = [policy] } }) with
+        {
+            SpentBytes = new Dictionary<string, long> { ["all"] = spentGb * 1_000_000_000L },
+        };
+
+        Assert.Equal(isApproved, ControlStep.Decide(facts) is PlanDecision.Propose { Approval: not null });
+    }
+
     private static Restraint On(int node, bool isMiss) => new(ClusterCase.Node(node), $"n{node}", "abcdef", isMiss);
 
     private static PlanDecision Decide(PlanOccasion occasion, params Restraint[] restraints) =>
