@@ -30,5 +30,10 @@ internal sealed class SessionWatch(ILoggerFactory logs, SessionStore sessions) :
             // A full disk must not sign out whoever is to put it right; the next look decides.
             return true;
         }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // The page was closed. The base class expects only a TaskCanceledException, and would log this one as an error.
+            return true;
+        }
     }
 }

@@ -28,8 +28,10 @@ public sealed class StandbyTests(ITestOutputHelper output)
         await InstancePair.FreezeAsync(pair.Active, isOn: true);
         await pair.UntilFrozenAsync();
         await pair.CrawlAsync(false);
-        await pair.UntilAsync("no move is running", async () => (await pair.Active.GetAsync("migrations")).Items()
-            .All(Harness.Operator.HasMoved));
+
+        // On Valkey, a move that was queued before the freeze stays queued during it.
+        await pair.UntilAsync("no move is running", async () => (await pair.Active.GetAsync("migrations")).Items().All(move =>
+            Harness.Operator.HasMoved(move) || (kind == ClusterKind.Valkey && move.GetProperty("status").Text("phase") == "Preparing")));
         var begun = (await pair.Cluster.MovesAsync()).Count;
         await pair.Standby.SignalAsync("CONT");
         await pair.UntilRoleAsync(pair.Standby, "Standby");

@@ -101,6 +101,15 @@ public sealed class SessionTests : IDisposable
         Assert.False(await LookAsync(watch, person));
     }
 
+    [Fact]
+    public async Task A_page_that_closes_while_its_session_is_checked_causes_no_error()
+    {
+        var person = await SignInAsync(await AddAsync());
+        using var watch = new SessionWatch(Microsoft.Extensions.Logging.Abstractions.NullLoggerFactory.Instance, sessions);
+
+        Assert.True(await watch.LookAsync(new AuthenticationState(person), new CancellationToken(canceled: true)));
+    }
+
     [Theory]
     [InlineData("Mozilla/5.0 (X11; Linux x86_64; rv:145.0) Gecko/20100101 Firefox/145.0", "Firefox on Linux")]
     [InlineData("Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/143.0.0.0 Safari/537.36 Edg/143.0.0.0", "Edge on Windows")]
