@@ -10,7 +10,7 @@ internal static class ForecastField
     private const float UnknownSpread = 0.5f;
 
     /// <summary>An unsettled rise adds this many times its size to the error, since a forecast that jumps tends to jump back.</summary>
-    private const float DoubtOfRise = 4;
+    private const float DoubtOfRise = 5;
 
     /// <param name="input">Its CPU forecast reaches beyond now and fits the map.</param>
     /// <param name="isLikely">For people: without possible peaks, and with the errors that decide whether an overload is predicted.</param>
@@ -22,7 +22,10 @@ internal static class ForecastField
         var steps = OutlookStep.Of(cpu, input.Now, TimeSpan.FromHours(options.HorizonHours));
         var field = new LoadField(
             [.. steps.Select(step => step.Start)], [.. steps.Select(step => step.Span)], input.Map.SegmentCount, factors,
-            Normal.InvCDF(0, 1, options.Quantile));
+            Normal.InvCDF(0, 1, options.Quantile))
+        {
+            HasDoubt = isLikely,
+        };
 
         // The learned correction of the upper tail holds for the 90th percentile. Above it, rare peaks dominate.
         var rare = Math.Clamp((options.Quantile - 0.9) / 0.09, 0, 1);

@@ -21,7 +21,7 @@ internal static class Likelihood
 
         // A burst's height is much less certain than the errors of the steps around it suggest. A step without any error is measured.
         var all = Enumerable.Range(0, sum.Means.Length);
-        var usualError = Math.Min(MostUsualError, all.Sum(sum.Sd) / all.Sum(sum.Mean));
+        var usualError = Math.Min(MostUsualError, all.Sum(sum.ObservedSd) / all.Sum(sum.Mean));
         double Error(int step) => sum.Sd(step) > 0 ? Math.Max(sum.Sd(step), usualError * sum.Mean(step)) : 0;
         return steps.FirstOrDefault(step => sum.Mean(step) - Error(step) > limit, -1);
     }

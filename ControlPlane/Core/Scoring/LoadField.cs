@@ -46,6 +46,9 @@ internal sealed class LoadField
     /// <summary>The number of shared errors.</summary>
     public int FactorCount { get; }
 
+    /// <summary>Whether the last factor is the doubt about a recent rise of the forecast, rather than an error that was observed.</summary>
+    public bool HasDoubt { get; init; }
+
     /// <summary>At least 1.</summary>
     public int StepCount => Starts.Length;
 

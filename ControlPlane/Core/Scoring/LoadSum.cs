@@ -114,18 +114,10 @@ internal sealed class LoadSum
     public double Mean(int step) => mean[step];
 
     /// <summary>Standard deviation of the sum in a step, mcore.</summary>
-    public double Sd(int step)
-    {
-        // Taking segments away leaves rounding errors: never below 0.
-        var variance = Math.Max(0, own[step]);
-        for (var f = 0; f < field.FactorCount; f++)
-        {
-            var l = loading[(step * field.FactorCount) + f];
-            variance += l * l;
-        }
+    public double Sd(int step) => Sd(step, field.FactorCount);
 
-        return Math.Sqrt(variance);
-    }
+    /// <summary>The same without the field's <see cref="LoadField.HasDoubt">doubt</see>.</summary>
+    public double ObservedSd(int step) => Sd(step, field.FactorCount - (field.HasDoubt ? 1 : 0));
 
     /// <summary>The load score in a step: the field's quantile of the sum, mcore, at least 0.</summary>
     public double Score(int step) => Math.Max(0, mean[step] + (field.Deviations * Sd(step)));
@@ -153,6 +145,19 @@ internal sealed class LoadSum
         {
             scores[k] = Score(k);
         }
+    }
+
+    private double Sd(int step, int factors)
+    {
+        // Taking segments away leaves rounding errors: never below 0.
+        var variance = Math.Max(0, own[step]);
+        for (var f = 0; f < factors; f++)
+        {
+            var l = loading[(step * field.FactorCount) + f];
+            variance += l * l;
+        }
+
+        return Math.Sqrt(variance);
     }
 
     // As many at once as the processor adds: a planner adds some ten thousand segments before its first look.
