@@ -89,6 +89,24 @@ public sealed class EventForecastTests : IDisposable
     }
 
     [Fact]
+    public async Task An_announced_peak_is_not_doubted_for_being_new()
+    {
+        await BeginAsync();
+        await AtAsync(15);
+        real.Advance(ForecastInput.Bucket);
+        await AtAsync(15);
+        Assert.NotEmpty(forecasts.LatestResult(LoadMetric.Cpu)!.Unsettled);
+
+        Assert.Null((await desk.AddAsync(new EventInput("sale", "daily 15:00", 60, "UTC", "all", 3), "ann", Stop)).Code);
+        for (var turn = 0; turn < 2; turn++)
+        {
+            real.Advance(ForecastInput.Bucket);
+            Assert.InRange(await AtAsync(15), 270, 330);
+            Assert.All(forecasts.LatestResult(LoadMetric.Cpu)!.Unsettled, shares => Assert.InRange(shares[0], 0, 0.2));
+        }
+    }
+
+    [Fact]
     public async Task Each_change_of_the_calendar_is_a_new_input()
     {
         var sale = new EventInput("sale", "daily 10:00", 60, "UTC", "all", 2);
