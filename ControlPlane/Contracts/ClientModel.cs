@@ -18,6 +18,9 @@ internal sealed record ClientFigures(
     /// <summary>The longest one.</summary>
     public double? MaxRoundTripMs { get; init; }
 
+    /// <summary>MOVED and ASK replies.</summary>
+    public double? RedirectsPerSecond { get; init; }
+
     /// <summary>The ratio of key lookups that found their key; null without a lookup.</summary>
     public double? HitRatio { get; init; }
 
@@ -34,6 +37,7 @@ internal sealed record ClientFigures(
             commands, Latency(f => f.MeanMs), Latency(f => f.P50Ms), Latency(f => f.P99Ms), Rate(f => f.ErrorsPerSecond),
             Rate(f => f.EvictionsPerSecond), Rate(f => f.RejectedPerSecond), samples.Max(s => s.Figures.ReplicationLagBytes))
         {
+            RedirectsPerSecond = Rate(f => f.RedirectsPerSecond),
             HitRatio = Latency(f => f.HitRatio),
             RoundTripMs = Rate(f => f.RoundTripMs),
             MaxRoundTripMs = samples.Max(s => s.Figures.MaxRoundTripMs),

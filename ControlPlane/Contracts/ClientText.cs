@@ -27,6 +27,7 @@ internal static class ClientText
         new("Evictions/s", "rate", f => f.EvictionsPerSecond), new("Rejected connections/s", "rate", f => f.RejectedPerSecond),
         new("Replication lag", "size", f => f.ReplicationLagBytes), new("Round trip", "ms", f => f.RoundTripMs),
         new("Longest round trip", "ms", f => f.MaxRoundTripMs), new("Hit rate", "percent", f => f.HitRatio),
+        new("Redirects/s", "rate", f => f.RedirectsPerSecond),
     ];
 
     /// <summary>The figures that at least one of the servers reports.</summary>

@@ -15,6 +15,9 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 {
     public static readonly ClusterTerms OwnNodes = new(null, 0);
 
+    /// <summary>The share of its node's capacity from which a slot's present load names its segment.</summary>
+    private const double BusyShare = 0.01;
+
     private static readonly Dictionary<string, string> Synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
         ["segment"] = "slot range",
@@ -32,6 +35,9 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 
     /// <summary>Looked up only on demand, since it is costly.</summary>
     public Func<KeyGroupReport> KeyGroups { get; init; } = static () => KeyGroupReport.Empty;
+
+    /// <summary>The key or tag that had most of a segment's requests in an imported log; null if none had.</summary>
+    public Func<int, string?> ImportedKeyOf { get; init; } = static _ => null;
 
     /// <summary>Why a node is busy, by its name or address; null if there is no such node.</summary>
     public Func<string, ServerExplanation?> Explain { get; init; } = static _ => null;
@@ -95,7 +101,9 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     public string Keys(int segment) => KeyGroups().Segments.GetValueOrDefault(segment)?.Label ?? Segment(segment);
 
     /// <summary>"{tenant-3}"; null if no name dominates the segment.</summary>
-    public string? NameOf(int segment) => KeyGroups().Segments.GetValueOrDefault(segment)?.Name;
+    /// <remarks>A quiet segment is in a plan or an event for its past load, of which its stored keys say little.</remarks>
+    public string? NameOf(int segment) => KeyGroups().Segments.GetValueOrDefault(segment) is var slot && slot?.Utilisation >= BusyShare
+        ? slot.Name : ImportedKeyOf(segment) ?? slot?.Name;
 
     /// <summary>"{tenant-3}, {tenant-7} and other keys", in the given order; null if no name dominates any of the segments.</summary>
     public string? NamesOf(IEnumerable<SegmentId> segments, int most)

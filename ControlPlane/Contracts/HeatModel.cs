@@ -82,6 +82,9 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
     /// <summary>As in INFO commandstats, such as "cluster|nodes".</summary>
     public string? Command { get; init; }
 
+    /// <summary>The clients that send load without a key, the largest first; null if they are unknown.</summary>
+    public IReadOnlyList<NamedClient>? Clients { get; init; }
+
     /// <summary>The memory of a big key.</summary>
     public long? Bytes { get; init; }
 

@@ -12,8 +12,7 @@ internal static class HeatText
     private static readonly Dictionary<string, (string Subject, string Remedy)> Named = new()
     {
         [CommandLoad.Connections] = ("new connections", "No move changes that. Let the clients keep their connections open."),
-        [CommandLoad.Scripts] = (
-            "scripts without a shebang", "The server does not say which slots they use. Begin each script with #!lua."),
+        [CommandLoad.Scripts] = ("scripts that use no key", "No move changes that. Let the clients spread them over the servers."),
         [CommandLoad.Redirects] = (
             "requests that are redirected with MOVED or ASK", "No move changes that. Turn on cluster mode in the client that sends them."),
         [CommandLoad.Rejected] = ("requests that are refused", "No move changes that. INFO errorstats and ACL LOG say why."),
@@ -56,7 +55,9 @@ internal static class HeatText
         };
     }
 
-    public static string Remedy(HeatCause cause) => cause switch
+    public static string Remedy(HeatCause cause) => Advice(cause) + NamedClient.Sentence("Sent by", cause.Clients);
+
+    private static string Advice(HeatCause cause) => cause switch
     {
         { Kind: CauseKind.Tenant, MoveHelps: false } => "No primary can carry it alone. Spread its keys over several hash tags.",
         { Kind: CauseKind.Tenant } => "A plan can move it, or its neighbours, to another primary.",
@@ -69,11 +70,11 @@ internal static class HeatText
         { Kind: CauseKind.Unexplained } => Named[CommandLoad.Unexplained].Remedy,
         { Command: { } name } when Named.TryGetValue(name, out var text) => text.Remedy,
         { Command: "cluster|nodes" or "cluster|slots" or "cluster|shards" } =>
-            "No move changes that. Let the clients refresh the topology less often; CLIENT LIST shows who sends it.",
+            "No move changes that. Let the clients refresh the topology less often.",
         _ when CommandLoad.IsPoll(cause.Command) =>
             "ShardConsole's own polls send it. It costs no more under load, and less with a longer Redis:PollMs.",
         { Kind: CauseKind.Keyless, Command: null } => "No move changes that. Timers, rehashing and occasional commands take this.",
-        { Kind: CauseKind.Keyless } => "No move changes that. Send it less often; CLIENT LIST shows who sends it.",
+        { Kind: CauseKind.Keyless } => "No move changes that. Send it less often.",
         { Kind: CauseKind.CpuLimit } => "Raise the limit of its container. Or state it under Settings, Servers, so that plans can use "
             + "the server up to it.",
         { Kind: CauseKind.Replication } => "It follows the writes. A plan can move the slots that are written.",

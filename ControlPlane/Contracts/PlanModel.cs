@@ -55,6 +55,12 @@ internal sealed record PlanSummary(
     /// <summary>The stall or failover with which one of its moves paused rebalancing; otherwise null.</summary>
     public string? Harm { get; init; }
 
+    /// <summary>The redirects or errors that began with its moves and did not fade; otherwise null.</summary>
+    public ClientTrouble? ClientTrouble { get; init; }
+
+    /// <summary>It is proposed, and needs no person: a policy will approve its moves when they are due.</summary>
+    public bool LeftToPolicy { get; init; }
+
     /// <summary>What to know before approving it, such as an unknown memory limit, or an overload that a manual move causes.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

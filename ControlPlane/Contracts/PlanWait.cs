@@ -25,6 +25,7 @@ internal enum PlanWaitKind
     ResizeStep,
     NotMeasured,
     TargetBusy,
+    ClientTrouble,
 }
 
 /// <summary>Why a plan is not making progress.</summary>
@@ -42,12 +43,12 @@ internal sealed record PlanWait(PlanWaitKind Kind, string Detail)
 
     /// <summary>The gate decides this kind anew at every moment, so a stored one may be outdated.</summary>
     internal bool IsOfGate => Kind is PlanWaitKind.Approval or PlanWaitKind.AdviceOnly or PlanWaitKind.RebalancingPaused
-        or PlanWaitKind.FreezeWindow or PlanWaitKind.MaintenanceWindow;
+        or PlanWaitKind.FreezeWindow or PlanWaitKind.MaintenanceWindow or PlanWaitKind.ClientTrouble;
 
     /// <summary>An obstacle, as opposed to an ordinary step of a plan.</summary>
     internal bool IsHold => Kind is PlanWaitKind.AdviceOnly or PlanWaitKind.RebalancingPaused or PlanWaitKind.FreezeWindow
         or PlanWaitKind.MaintenanceWindow or PlanWaitKind.NodeDown or PlanWaitKind.ClientLatency or PlanWaitKind.ClusterUnreachable
-        or PlanWaitKind.Refused or PlanWaitKind.MigrationPaused or PlanWaitKind.MigrationBlocked;
+        or PlanWaitKind.Refused or PlanWaitKind.MigrationPaused or PlanWaitKind.MigrationBlocked or PlanWaitKind.ClientTrouble;
 
     internal PlanWait WithInFlight(int moves) => moves == 0 ? this
         : this with { Detail = $"{Detail.TrimEnd('.')}; {Show.Of(moves, "move")} in flight may finish", MovesInFlight = moves };

@@ -59,7 +59,7 @@ internal sealed record CommandLoad(string Name, double Millicores)
     /// <summary>Stands for opening and closing connections.</summary>
     public const string Connections = NodeWork.Connections;
 
-    /// <summary>Stands for scripts that the server charges to no slot.</summary>
+    /// <summary>Stands for scripts that show in no slot.</summary>
     public const string Scripts = "(scripts)";
 
     /// <summary>Stand for requests that were answered with MOVED or ASK, and for those that were refused with another error.</summary>
@@ -132,6 +132,15 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
     /// <summary>The slots whose load is uncertain, because it is not known which clients pipeline.</summary>
     public IReadOnlyDictionary<int, LoadRange> SlotRanges { get; init; } = new Dictionary<int, LoadRange>();
 
+    /// <summary>Much of its slots' load is scripts without a shebang, whose division among the slots is an estimate.</summary>
+    public bool EstimatesScripts { get; init; }
+
+    /// <summary>The clients behind its present causes, as far as they are known.</summary>
+    public IReadOnlyList<BlamedClients> Clients { get; init; } = [];
+
+    /// <summary>Why those clients cannot be named; null if nothing is known against it.</summary>
+    public string? NoClientList { get; init; }
+
     /// <summary>Of all slots together, with their replication.</summary>
     public Baseline? UsualSlots { get; init; }
 
@@ -158,6 +167,9 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
 
     /// <summary>Null if it or its limit is unknown.</summary>
     public ResidentMemory? Resident { get; init; }
+
+    /// <param name="cause">See <see cref="BlamedClients.Cause"/>.</param>
+    public IReadOnlyList<NamedClient>? ClientsOf(string cause) => Clients.FirstOrDefault(blamed => blamed.Cause == cause)?.Clients;
 
     /// <summary>Commands without a key take much of its capacity. On an idle server they are all there is, and do not matter.</summary>
     public bool HasKeylessLoad(NodeCapacity capacity) => LastingKeyless >= 0.3 * capacity.CpuMillicores;

@@ -116,7 +116,7 @@ function label({ text: words, role, color, x, y, w, h }) {
 
 // A band is its lower edge, invisible, and its height stacked upon it.
 function band(b, i) {
-  const base = { type: "line", symbol: "none", lineStyle: { opacity: 0 }, stack: `band${i}`, silent: true, tooltip: { show: false }, emphasis: { disabled: true } };
+  const base = { type: "line", step: "end", symbol: "none", lineStyle: { opacity: 0 }, stack: `band${i}`, silent: true, tooltip: { show: false }, emphasis: { disabled: true } };
   return [
     { ...base, name: `${b.name} low`, data: pairs(b.times, b.low) },
     { ...base, name: b.name, data: b.times.map((t, k) => [t, b.low[k] == null || b.high[k] == null ? null : b.high[k] - b.low[k]]), areaStyle: { color: token(b.color), opacity: b.opacity } },
@@ -135,7 +135,7 @@ function series(s, model, layout) {
     return { type: "line", name: s.name, stack: "areas", symbol: "none", data: s.values, lineStyle: { color: token("surface"), width: 1 }, itemStyle: { color: colour }, areaStyle: { color: colour, opacity: 0.65 }, emphasis: { disabled: true } };
   }
   return {
-    type: "line", name: s.name, symbol: "none", data: model.categories ? s.values : pairs(s.times, s.values), connectNulls: false, emphasis: { disabled: true },
+    type: "line", name: s.name, step: s.step ?? false, symbol: "none", data: model.categories ? s.values : pairs(s.times, s.values), connectNulls: false, emphasis: { disabled: true },
     lineStyle: { color: colour, width: s.width, type: s.dashed ? "dashed" : "solid" }, itemStyle: { color: colour },
     markPoint: s.tip ? { silent: true, animation: false, symbol: "circle", symbolSize: 7, data: [{ type: "max" }], label: { show: false } } : undefined,
     areaStyle: s.kind === "area" ? { color: colour, opacity: isDark() ? 0.09 : 0.1 } : undefined,

@@ -63,4 +63,9 @@ internal sealed record SettingsSnapshot(
 {
     /// <summary>The control plane was started without --allow-scaling.</summary>
     public bool ForbidsScaling { get; init; }
+
+    /// <summary>The plans whose clients' trouble suspends all policies.</summary>
+    public IReadOnlyList<PolicyHold> Holds { get; init; } = [];
+
+    public PolicyHold? FirstHold => Holds.Count > 0 ? Holds[0] : null;
 }

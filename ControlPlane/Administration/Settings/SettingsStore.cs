@@ -22,6 +22,7 @@ internal sealed class SettingsStore : IDisposable
     private volatile SettingsSnapshot now;
     private volatile SettingsRow? newest;
     private volatile DerivedThreshold? derived;
+    private volatile IReadOnlyList<PolicyHold> holds = [];
     private volatile bool isInDoubt;
 
     /// <summary>Reads the newest version.</summary>
@@ -70,6 +71,28 @@ internal sealed class SettingsStore : IDisposable
     /// <summary>Valid settings as they would be stored: with the constraints bound to their nodes.</summary>
     public SettingsValues Bound(SettingsValues values) =>
         values with { Constraints = ConstraintTargets.Bind(values.Constraints, now.Values.Constraints, cluster()) };
+
+    /// <summary>Replaces <see cref="SettingsSnapshot.Holds"/>. It makes no version.</summary>
+    public async Task HoldPoliciesAsync(IReadOnlyList<PolicyHold> next, CancellationToken cancellation)
+    {
+        if (holds.SequenceEqual(next))
+        {
+            return;
+        }
+
+        await one.WaitAsync(cancellation);
+        try
+        {
+            holds = next;
+            now = Snapshot(newest);
+        }
+        finally
+        {
+            one.Release();
+        }
+
+        Changed?.Invoke();
+    }
 
     /// <summary>Replaces the default threshold. It makes no version, and a stored threshold stays in force.</summary>
     public async Task DeriveThresholdAsync(DerivedThreshold threshold, CancellationToken cancellation)
@@ -219,6 +242,7 @@ internal sealed class SettingsStore : IDisposable
         return new SettingsSnapshot(row?.Version ?? 0, row?.At, row?.By ?? "", row?.Reason ?? "", values, Start.ScoringWith(values), Start.PlanningWith(values))
         {
             ForbidsScaling = Start.Scaling is { Allow: false },
+            Holds = holds,
         };
     }
 }

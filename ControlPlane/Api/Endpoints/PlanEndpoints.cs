@@ -39,7 +39,7 @@ internal static class PlanEndpoints
         Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Unschedule a plan and return it to the proposed state");
         Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Reject a plan with a reason");
         Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, those in flight are cancelled unless they commit first, and completed ones remain");
-        change.MapPost("/{id}/acknowledge", AcknowledgeAsync).WithName("AcknowledgePlan").WithSummary("Acknowledge that a plan missed its promise")
+        change.MapPost("/{id}/acknowledge", AcknowledgeAsync).WithName("AcknowledgePlan").WithSummary("Acknowledge that a plan missed its promise or hurt clients")
             .WithDescription("Ends the alert, and lets policies approve plans for its nodes again.").Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
         change.MapPost("/{id}/edit", EditAsync).WithName("EditPlan").WithSummary("Replace a plan with a re-simulated copy that omits some moves")
             .WithDescription(MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412).ProducesProblem(503);

@@ -51,6 +51,7 @@ internal static class PlanViews
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
             ("Fewer copies", detail.FewerCopies is { } loss ? $"{loss.Reason} {(loss.Accepted ? "Accepted." : "Not accepted.")}" : null),
             ("Expected stall", plan.ExpectedStallMs is { } stall ? Words.Milliseconds(stall) : null), ("Harm", plan.Harm),
+            ("Clients", plan.ClientTrouble?.Summary),
             ("Warning", string.Join(' ', plan.Warnings ?? [])),
             ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
             ("Promise", plan.Promise is null ? null : PromiseText.Of(plan.Promise)),

@@ -52,6 +52,9 @@ internal sealed record FleetState(
     /// <summary>Why plans are advice that an operator carries out with other tools; null if the fleet executes them.</summary>
     public string? AdviceOnly { get; init; }
 
+    /// <summary>Why some primary cannot give slots away, so that no new primary could be filled evenly; otherwise null.</summary>
+    public string? BlockedSource { get; init; }
+
     /// <summary>Only the flag --allow-moves keeps plans from running.</summary>
     public bool NeedsAllowMoves { get; init; }
 
@@ -156,6 +159,9 @@ internal sealed record FleetNode(
 
     /// <summary>A server without maxmemory or a stated limit. Its capacity is then only an upper bound.</summary>
     public bool LacksMemoryLimit { get; init; }
+
+    /// <summary>Null for our nodes.</summary>
+    public ClientState? ClientState { get; init; }
 
     /// <summary>A Valkey or Redis server that is configured with I/O threads.</summary>
     public bool HasIoThreads { get; init; }

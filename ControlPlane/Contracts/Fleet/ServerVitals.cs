@@ -10,7 +10,7 @@ internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringK
     /// <summary>The full syncs that it has served since its start.</summary>
     public long FullSyncs { get; init; }
 
-    /// <summary>The calls of FLUSHALL and FLUSHDB since its start.</summary>
+    /// <summary>The calls of FLUSHALL, FLUSHDB and CLUSTER FLUSHSLOT since its start.</summary>
     public long Flushes { get; init; }
 
     /// <summary>It has no AOF, and has loaded no key from a file or from a primary.</summary>
@@ -30,7 +30,10 @@ internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringK
 
     public LimitUse? DiskBytes { get; init; }
 
-    public long PermanentKeys => Keys - ExpiringKeys;
+    /// <summary>Hashes that may vanish with their last field. Some may have a TTL too.</summary>
+    public long KeysWithExpiringFields { get; init; }
+
+    public long PermanentKeys => Math.Max(0, Keys - ExpiringKeys - KeysWithExpiringFields);
 }
 
 internal sealed record LimitUse(long Used, long Limit);

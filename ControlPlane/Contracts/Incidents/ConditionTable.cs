@@ -18,6 +18,10 @@ internal static class ConditionTable
         "Check the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement,
         scope: ConditionScope.Jobs);
 
+    public static readonly ConditionRule ClientsHurt = Row("clients-hurt", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "redirects or errors began with a plan's moves, and have not faded 70 s after them",
+        "Mend the client, or revert the plan. Acknowledge it there to let policies act again.");
+
     public static readonly ConditionRule Inconsistent = Row("replicas-inconsistent", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 0, "a consistency check could not repair a difference", "Open the check, and replace the replica that differs.",
         isCritical: true, item: "integrity", scope: ConditionScope.Checks);
@@ -158,7 +162,7 @@ internal static class ConditionTable
         scope: ConditionScope.Quota);
 
     public static readonly ConditionRule KeylessLoad = Row("keyless-load", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 240, "commands without a key, or scripts without a shebang, take much of a server's CPU",
+        holdSeconds: 240, "commands or scripts without a key take much of a server's CPU",
         "Change the clients; no move helps.");
 
     public static readonly ConditionRule TrafficHigh = Row("traffic-high", CauseGroup.Load, ClientHarm.None,

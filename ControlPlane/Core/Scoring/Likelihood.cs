@@ -8,6 +8,7 @@ internal static class Likelihood
 
     /// <summary>
     /// The first step in which the load exceeds the limit by its standard error, which is a chance of five in six; otherwise -1.
+    /// A steady load needs only a part of its small error, since it stays near its peak until noise takes it over the limit.
     /// </summary>
     /// <param name="sum">Of the <see cref="Outlook.Likely"/> field.</param>
     /// <param name="isOverNow">The overload is measured, so its beginning is not in doubt.</param>
@@ -23,7 +24,8 @@ internal static class Likelihood
         var all = Enumerable.Range(0, sum.Means.Length);
         var usualError = Math.Min(MostUsualError, all.Sum(sum.ObservedSd) / all.Sum(sum.Mean));
         double Error(int step) => sum.Sd(step) > 0 ? Math.Max(sum.Sd(step), usualError * sum.Mean(step)) : 0;
-        return steps.FirstOrDefault(step => sum.Mean(step) - Error(step) > limit, -1);
+        double Margin(int step) => Error(step) * Math.Min(1, Error(step) / (MostUsualError * sum.Mean(step)));
+        return steps.FirstOrDefault(step => sum.Mean(step) - Margin(step) > limit, -1);
     }
 
     /// <summary>The range of the load in the step of its likely peak.</summary>

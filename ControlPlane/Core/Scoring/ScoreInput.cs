@@ -39,6 +39,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 
     public LoadSplit Split { get; init; }
 
+    /// <summary>The division of its scripts' load among its slots is an estimate.</summary>
+    public bool EstimatesScripts { get; init; }
+
     /// <summary>Most of its CPU belongs to no key.</summary>
     public bool IsMostlyKeyless { get; init; }
 

@@ -42,6 +42,9 @@ public sealed record ChartSeries(string Name, string Color, string Kind, IReadOn
 {
     /// <summary>Written beside its highest point; null: nothing.</summary>
     public string? Tip { get; init; }
+
+    /// <summary>Draws level steps: "end" if the times are their starts, "middle" if they are their midpoints. Null joins the points.</summary>
+    public string? Step { get; init; }
 }
 
 /// <summary>A band between two values. Opacity: 0 to 1.</summary>

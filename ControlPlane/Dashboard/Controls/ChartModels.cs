@@ -24,7 +24,7 @@ internal static class ChartModels
             Series =
             [
                 new ChartSeries("measured", "text2", "area", Millis(series.Times), Scaled(series.Measured)),
-                .. ahead.Count == 0 ? Array.Empty<ChartSeries>() : [new ChartSeries("forecast", "forecast", "line", ahead, Scaled(series.Q50), 2)],
+                .. ahead.Count == 0 ? Array.Empty<ChartSeries>() : [new ChartSeries("forecast", "forecast", "line", ahead, Scaled(series.Q50), 2) { Step = "end" }],
             ],
         };
     }

@@ -39,7 +39,7 @@ internal static class PlanCharts
             $"busiest|{plan}|{starts.FirstOrDefault().ToUnixTimeSeconds()}|{string.Join('|', peaks.Select(p => $"{p.Peak:0.000}"))}",
             $"Peak CPU of the busiest node: {string.Join(", ", peaks.Select(p => $"{p.Name.ToLowerInvariant()} {Show.Percent(p.Peak ?? double.NaN)}"))}.", "percent")
         {
-            Series = [.. courses.Select(c => new ChartSeries(c.Name, c.Colour, "line", times, c.Values, c.Colour == "after" ? 2 : 1.5, Dashed: c.Colour == "warn"))],
+            Series = [.. courses.Select(c => new ChartSeries(c.Name, c.Colour, "line", times, c.Values, c.Colour == "after" ? 2 : 1.5, Dashed: c.Colour == "warn") { Step = "middle" })],
             Limits = [new ChartLimit(comfort, "comfort zone", "text2")],
         };
     }

@@ -14,10 +14,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 internal sealed partial class LoadPoller(
     ILoadSink sink, KeySampler keys, HotKeyFinder finder, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs,
     KeyGroupCache groups, Prober prober, RedisFleet fleet, SegmentUseSource segmentUse, RedisOptions options, IntakeOptions intake,
-    ILogger<LoadPoller> log)
+    ClientListReader clientLists, ILogger<LoadPoller> log)
 {
-    private const int MostAlerts = 3;
-
     /// <summary>Sequence numbers begin anew with each start of the control plane.</summary>
     private readonly ulong boot = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
     private readonly HashSet<string> disturbed = [];
@@ -65,6 +63,11 @@ internal sealed partial class LoadPoller(
 
         disturbed.IntersectWith(meters.Keys.Except(polled.Select(p => p.Server.Id)));
         await finder.TurnAsync(view, Busiest, cancellation);
+        if (!isJobDue)
+        {
+            await clientLists.ReadAsync(view, server => ClientQuestions.Of(server, meters.GetValueOrDefault(server.Id)?.Cpu, CpuOf(server)));
+        }
+
         var stored = groups.Stored();
         polled.ForEach(p => meters[p.Server.Id].Memory.Add(MemoryAccount.Read(p.Server, [.. stored[p.Shard.Primary.Name]])));
         var reports = polled.Select(p => p.Server.Id).Where(id => meters[id].Report is not null)
@@ -72,8 +75,6 @@ internal sealed partial class LoadPoller(
         return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports, Busiest))
         {
             Servers = polled.ToDictionary(p => p.Server.Id, p => ReadingOf(p.Server, view.At)),
-            Alerts =
-                [.. polled.Select(p => ScriptTime.Alert(p.Server.Name, meters[p.Server.Id].Scripts)).OfType<FleetAlert>().Take(MostAlerts)],
         };
     }
 
@@ -100,6 +101,8 @@ internal sealed partial class LoadPoller(
             .Select(peer => meters.GetValueOrDefault(peer.Id)?.Quote).OfType<PriceQuote>(),
     ];
 
+    private double CpuOf(Server server) => fleet.State.Find(server.NodeId)?.Member.Capacity.CpuMillicores ?? options.NodeCpuMillicores;
+
     private IReadOnlyList<BusySlot> Busiest(Server server) => meters[server.Id].Busiest;
 
     private ServerReading ReadingOf(Server server, DateTimeOffset now) => new(
@@ -108,6 +111,8 @@ internal sealed partial class LoadPoller(
         prober.Since(server.Id, now - RoundTrips.Kept), slowLogs.KeysOf(server), slowLogs.WhyUnread(server),
         meters[server.Id].Memory.Latest, finder.WhyUnnamed(server))
     {
+        Clients = clientLists.BlamedOn(server),
+        NoClientList = clientLists.WhyUnread(server),
         SampledBytes = keys.SampledBytesOf(server),
         Crowded = [.. meters[server.Id].Counters.Where(slot => slot.Keys > MemoryRoom.MostWeighed)],
     };

@@ -15,7 +15,7 @@ internal static class RedisRegistration
         .AddSingleton(provider => new RedisAccess(
             options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System, provider.GetService<TlsCertificates>()))
         .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySampler>()
-        .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
+        .AddSingleton<HotKeyTracker>().AddSingleton<ClientListReader>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
         .AddSingleton<HotKeyFinder>().AddSingleton<ClientPoller>().AddSingleton<SlowLogReader>().AddSingleton<PodLimits>()
         .AddSingleton(_ => new Punctuality(TimeProvider.System)).AddSingleton<Prober>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())

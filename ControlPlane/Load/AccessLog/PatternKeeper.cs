@@ -15,7 +15,7 @@ namespace ShardConsole.ControlPlane.Load.AccessLog;
 /// Holds the sketch of access patterns: takes the samples of the nodes' reports and whole imported logs, lets it decay, and keeps what was last found in it. Safe for
 /// concurrent use; taking a report waits for a copy of the sketch at most.
 /// </summary>
-internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, IFleet? fleet = null) : IPatternQueries, IAccessPatterns
+internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, IFleet? fleet = null) : IPatternQueries, IAccessPatterns, IImportedKeys
 {
     /// <summary>Decays in a half-life.</summary>
     private const int DecaysPerHalfLife = 48;
@@ -72,6 +72,16 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
         {
             sketch?.Merge(other, withShares: false);
             (imported ??= new AccessSketch(other.Segments, options)).Merge(other);
+        }
+    }
+
+    /// <inheritdoc/>
+    public string? ImportedKeyOf(int segment)
+    {
+        lock (gate)
+        {
+            return segment < imported?.Segments && imported.HotKeys.Top(segment, 1) is [var top]
+                && top.Sure >= Math.Max(options.LeastCount, imported.Uses[segment] / 2) ? top.Key : null;
         }
     }
 

@@ -10,5 +10,6 @@ internal static class PatternRegistration
     public static IServiceCollection AddPatterns(this IServiceCollection services, PatternOptions options) => services
         .AddSingleton(options).AddSingleton<PatternStore>().AddSingleton<PatternKeeper>().AddSingleton<ISeasonQueries, SeasonReader>()
         .AddSingleton<IPatternQueries>(p => p.GetRequiredService<PatternKeeper>()).AddSingleton<IAccessPatterns>(p => p.GetRequiredService<PatternKeeper>())
+        .AddSingleton<IImportedKeys>(p => p.GetRequiredService<PatternKeeper>())
         .AddSingleton<IMonitorRunner, MonitorRunner>().AddHostedService<PatternDriver>();
 }

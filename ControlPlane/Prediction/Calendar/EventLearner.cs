@@ -20,6 +20,7 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
 
     private readonly LocalBuckets buckets = new(options.Zone);
     private DateTimeOffset lookedAt;
+    private long lookedSources;
 
     /// <inheritdoc cref="EventDesk.ReadVersion"/>
     public int Version => desk.ReadVersion();
@@ -41,7 +42,9 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
             await desk.PlaceAsync(mark.Id, null, cancellation);
         }
 
-        var look = to - lookedAt >= TimeSpan.FromDays(1);
+        // An import can bring weeks of history at once.
+        var sources = history.ReadSourcesVersion();
+        var look = to - lookedAt >= TimeSpan.FromDays(1) || sources != lookedSources;
         if (ended.Count + added.Count == 0 && !look)
         {
             return;
@@ -70,7 +73,7 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
 
         if (look)
         {
-            lookedAt = to;
+            (lookedAt, lookedSources) = (to, sources);
             var busiest = await ProposeAsync(begin, to, cancellation);
             await ProposeMonthlyAsync(busiest, to, cancellation);
         }

@@ -194,6 +194,7 @@ internal sealed class ScoreKeeper(
             MayEvictBytes = n.MayEvictBytes,
             Resident = n.Account?.Resident,
             Split = n.Account?.Split ?? LoadSplit.Counters,
+            EstimatesScripts = n.Account?.EstimatesScripts == true,
             IsMostlyKeyless = n.Account?.IsMostlyKeyless(n.Member.Capacity) == true,
             IsThrottled = n.Account?.Limits.Cpu == LimitSource.Measured,
             ReadShare = n.Account is { LeadsAndFollows: false, Cpu: { Slots: > 0 } cpu } ? cpu.Slots / (cpu.Slots + cpu.Replication) : 0,

@@ -94,6 +94,9 @@ internal sealed record PlanFindings(
     /// <summary>What the clients of its nodes saw around its moves; empty until it runs.</summary>
     public IReadOnlyList<ClientEffect> Clients { get; init; } = [];
 
+    /// <summary>The redirects or errors that began with its moves and did not fade; otherwise null.</summary>
+    public ClientTrouble? ClientTrouble { get; init; }
+
     /// <summary>It rests on history whose split among the slots was estimated.</summary>
     public bool IsEstimated { get; init; }
 

@@ -24,7 +24,7 @@ internal static class PlanViews
             PlanStalls.Seconds(plan.Plan, fleet, settings.Planning),
             f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
-            plan.State == PlanState.Proposed ? PolicyVerdict(plan, settings.Values, now) : f.PolicyVerdict,
+            plan.State == PlanState.Proposed ? PolicyVerdict(plan, fleet, settings, now) : f.PolicyVerdict,
             plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(plan.HasFailed),
             plan.State is PlanState.Stale or PlanState.Expired or PlanState.Failed or PlanState.Halted ? last?.Reason : null)
         {
@@ -46,12 +46,15 @@ internal static class PlanViews
             Sizing = f.Sizing,
             ExpectedStallMs = f.Stall?.LongestMs,
             Harm = f.Harm,
+            ClientTrouble = f.ClientTrouble,
+            LeftToPolicy = PolicyOutlook.IsLeftToPolicy(plan, fleet, settings, now),
             Warnings =
             [
                 .. PlanStalls.Warnings(f.Stall),
                 .. plan.IsManual ? ManualText.Warnings(hotSpots, new ClusterTerms(null, fleet.LargestCpu)) : [],
                 .. plan.State.IsEnded() ? [] : NodeLimits.Warnings(plan.Plan, f.Nodes, fleet),
                 .. Doubts(plan, fleet)?.Warnings() ?? [],
+                .. plan.State.IsEnded() ? [] : ClientWarnings.Of(plan.Plan, fleet),
                 .. f.Separated is { } pairs ? [pairs.Warning()] : Array.Empty<string>(),
             ],
             PeakAfter = f.Nodes.Max(n => n.After),
@@ -97,9 +100,14 @@ internal static class PlanViews
     }
 
     // A policy approves only what the planner proposes by itself, and does not overrule an operator who has unscheduled a plan.
-    private static string PolicyVerdict(StoredPlan plan, SettingsValues settings, DateTimeOffset now)
+    private static string PolicyVerdict(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
     {
-        var verdict = AutoApply.Decide(settings, plan.Facts, now);
+        var verdict = AutoApply.Decide(settings.Values, plan.Facts with { Hold = settings.FirstHold }, now);
+        if (verdict.Approves && plan.Approval is null && PolicyOutlook.IsLeftToPolicy(plan, fleet, settings, now))
+        {
+            return $"{verdict.Verdict} when its moves are due";
+        }
+
         if (!verdict.Approves || (plan.RequestedBy is null && plan.Approval is null))
         {
             return verdict.Verdict;

@@ -68,9 +68,17 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
                 return new Outcome("not-found", $"There is no plan {id}. Give at least the first four digits of its id.");
             }
 
+            var hasTrouble = plan.Findings.ClientTrouble is { HoldsPolicies: true };
+            if (hasTrouble)
+            {
+                await AcknowledgeTroubleAsync(plan.Id, by.Name, reason, cancellation);
+            }
+
             if (plan.Findings.Promise is not { Promise.HoldsPolicies: true } state)
             {
-                return new Outcome("conflict", $"Plan {plan.Id[..4]} has no missed promise to acknowledge.", plan.Id);
+                return hasTrouble
+                    ? new Outcome(null, $"Acknowledged the clients' trouble after plan {plan.Id[..4]}. Policies may act again.", plan.Id)
+                    : new Outcome("conflict", $"Plan {plan.Id[..4]} has no missed promise to acknowledge, and hurts no client.", plan.Id);
             }
 
             await SaveAsync(plan, PromiseCheck.Clear(state, clock.GetUtcNow(), by.Name), by.Name, reason, cancellation);
@@ -88,6 +96,10 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
 
     private static string Cause(PromiseState state) =>
         state.Promise.ClearedBy is null ? "the cause has changed" : "approved a later plan for the node";
+
+    private Task AcknowledgeTroubleAsync(string id, string by, string reason, CancellationToken cancellation) => plans.UpdateFindingsAsync(
+        id, found => found with { ClientTrouble = found.ClientTrouble! with { EndedAt = clock.GetUtcNow(), AcknowledgedBy = by } },
+        new AuditEntry(by, "clients-acknowledged", id, reason, id), cancellation);
 
     private async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
     {

@@ -56,11 +56,12 @@ internal sealed partial class ConditionReader(
             await ReadPlansAsync(cancellation);
             periodic =
             [
-                .. OfLoad(state), .. advisories.Read(state), .. limits.Observe(state, terms.Current),
+                .. OfLoad(state), .. advisories.Read(state), .. limits.Observe(state, terms.Current).Select(WithContext),
                 .. state.Nodes.SelectMany(node => symptoms.Observe(node, clients.Of(node.Id), realTime.GetUtcNow())),
             ];
         }
 
+        var holds = settings.Now.Holds;
         var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;
         return
         [
@@ -71,7 +72,8 @@ internal sealed partial class ConditionReader(
             .. configuration.Alerts.Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
             .. IntegrityConditions.Of(state),
             .. PlanConditions.OfPromises(promises.Missed),
-            .. periodic,
+            .. PlanConditions.OfHolds(holds).Select(WithContext),
+            .. periodic.Where(condition => condition.Rule != ConditionTable.ErrorsRose || !holds.Any(hold => Explains(hold, condition))),
         ];
     }
 
@@ -100,8 +102,19 @@ internal sealed partial class ConditionReader(
         return needsPast && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
     }
 
-    private Condition WithContext(Condition condition) => condition.Rule == ConditionTable.MemoryFull
-        ? condition with { Cause = MainCause.OfMemory(terms.Current, condition.Subject) } : condition;
+    private static bool Explains(PolicyHold hold, Condition errors) =>
+        hold.Trouble.Kind == ClientTroubleKind.Errors && hold.Trouble.Node == errors.Subject;
+
+    private Condition WithContext(Condition condition)
+    {
+        if (condition.Rule == ConditionTable.MemoryFull)
+        {
+            return condition with { Cause = MainCause.OfMemory(terms.Current, condition.Subject) };
+        }
+
+        var named = ClientNames.CauseOf(condition, fleet.State);
+        return named.Length == 0 ? condition : condition with { Cause = named };
+    }
 
     private List<Condition> OfLoad(FleetState state)
     {
@@ -123,8 +136,7 @@ internal sealed partial class ConditionReader(
         ];
     }
 
-    private bool IsLeftToPolicy(StoredPlan plan) =>
-        fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(plan, settings.Now.Values, clock.GetUtcNow());
+    private bool IsLeftToPolicy(StoredPlan plan) => PolicyOutlook.IsLeftToPolicy(plan, fleet.State, settings.Now, clock.GetUtcNow());
 
     private HotKey? HotKeyOf(SegmentId segment)
     {

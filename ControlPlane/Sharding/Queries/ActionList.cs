@@ -39,7 +39,7 @@ internal sealed class ActionList(
     {
         var mayBeApproved = plan.RequestedBy is null && plan.Plan.MadeAt > clock.Ago(PlanConditions.PolicyTime)
             && settings.Now.Values.Policies.Any(policy => policy.Enabled);
-        var isForLater = fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(plan, settings.Now.Values, clock.GetUtcNow());
+        var isForLater = PolicyOutlook.IsLeftToPolicy(plan, fleet.State, settings.Now, clock.GetUtcNow());
         return !mayBeApproved && !isForLater && !plan.IsLowPriority;
     }
 

@@ -9,7 +9,8 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
 /// <summary>Stores with each plan what the clients of its nodes saw before, during and after its moves.</summary>
 internal sealed class ClientEffectRecorder(
-    PlanStore plans, IFleet fleet, ClientHistory history, ModelClock clock, TimeProvider realTime, ILogger<ClientEffectRecorder> log)
+    PlanStore plans, IFleet fleet, ClientHistory history, ModelClock clock, TimeProvider realTime, ClientTroubleMonitor troubles,
+    ILogger<ClientEffectRecorder> log)
     : BackgroundService
 {
     private const int MostNodes = 20;
@@ -19,7 +20,7 @@ internal sealed class ClientEffectRecorder(
 
     private volatile bool isDue = true;
 
-    /// <summary>Updates the plans that run or have just ended, and returns whether there is one.</summary>
+    /// <summary>Updates the plans that run or have just ended, and returns whether there is one, or a trouble lasts.</summary>
     public async Task<bool> TurnAsync(CancellationToken cancellation)
     {
         var (window, now, isOpen) = (clock.ToModel(Window), clock.GetUtcNow(), false);
@@ -40,7 +41,7 @@ internal sealed class ClientEffectRecorder(
             }
         }
 
-        return isOpen;
+        return await troubles.TurnAsync(cancellation) || isOpen;
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -53,6 +54,9 @@ internal sealed class ClientEffectRecorder(
         try
         {
             using var timer = new PeriodicTimer(Period, realTime);
+
+            // A stored trouble has to suspend policies before the first of them acts.
+            await troubles.TurnAsync(stopping);
             for (var isOpen = true; await timer.WaitForNextTickAsync(stopping);)
             {
                 if (fleet.Capabilities.ServesClients && (isOpen || isDue))

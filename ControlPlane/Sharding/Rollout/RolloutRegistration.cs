@@ -10,6 +10,6 @@ internal static class RolloutRegistration
     /// <summary>Adds <see cref="IRolloutDesk"/> and the driver.</summary>
     public static IServiceCollection AddRollout(this IServiceCollection services, RolloutOptions options) => services
         .AddSingleton(options).AddSingleton<RolloutDesk>().AddSingleton<IRolloutDesk>(p => p.GetRequiredService<RolloutDesk>())
-        .AddHostedService<ClientEffectRecorder>()
+        .AddSingleton<ClientTroubleMonitor>().AddHostedService<ClientEffectRecorder>()
         .AddHostedService(p => ActivatorUtilities.CreateInstance<RolloutDriver>(p, (Func<double>)(() => p.GetRequiredService<LoadIntake>().Live?.ClientP99Ms ?? double.NaN)));
 }

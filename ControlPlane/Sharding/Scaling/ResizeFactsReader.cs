@@ -46,7 +46,7 @@ internal sealed class ResizeFactsReader(
             HasForecast = board.Reactive is null && forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays >= 1,
             ForecastDoubt = doubted / Math.Max(basis.Steps[0].Cpu.Total, basis.Steps[0].Cpu.Room),
             Nouns = NodeNouns.Of(fleet.Capabilities.HasPrimaries),
-            AdviceOnly = state.AdviceOnly,
+            AdviceOnly = state.AdviceOnly ?? state.BlockedSource,
             DownPrimary = fleet.Capabilities.HasPrimaries ? primaries.Find(node => !node.IsServing)?.Member.Name : null,
             DownServer = state.Nodes.FirstOrDefault(node => !node.IsServing)?.Member.Name,
             UnlimitedServer = state.Nodes.FirstOrDefault(n => n.LacksMemoryLimit || n.Member.Capacity.MemoryBytes <= 0)?.Member.Name,

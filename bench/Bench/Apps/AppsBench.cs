@@ -12,12 +12,42 @@ internal static class AppsBench
         only.AcceptOnlyFromAmong([.. AppRuntime.All.SelectMany(r => r.Scenarios)]);
         var on = new Option<string?>("--on") { Description = "One cluster alone" }.AcceptOnlyFromAmong("nodes", "valkey");
         var moves = Given.Whole("--moves", 3, "Migrations of each key of a scenario");
+        var overload = new Option<string[]>("--overload")
+        {
+            Description = "Instead, these applications, or all, overload a primary under the control plane, on Valkey and Redis",
+            Arity = ArgumentArity.ZeroOrMore,
+            AllowMultipleArgumentsPerToken = true,
+        }.AcceptOnlyFromAmong(OverloadRun.Kinds);
         var command = new Command("apps", "Sessions, caches, locks, rate limiters, socket.io and BullMQ through live migrations.")
         {
-            only, on, moves,
+            only, on, moves, overload,
         };
-        command.SetAction((given, _) => RunAsync(given.GetValue(only) ?? [], given.GetValue(on), given.GetValue(moves)));
+        command.SetAction((given, _) => given.GetResult(overload) is null
+            ? RunAsync(given.GetValue(only) ?? [], given.GetValue(on), given.GetValue(moves))
+            : OverloadAsync(given.GetValue(overload) is [_, ..] kinds ? kinds : OverloadRun.Kinds, given.GetValue(on)));
         return command;
+    }
+
+    private static async Task<int> OverloadAsync(string[] kinds, string? on)
+    {
+        var engines = Engine.Installed.Where(engine => engine.MigratesAtomically && (on != "valkey" || engine.IsValkey)).ToList();
+        if (engines.Count == 0 || AppRuntime.All[0].Find() is null)
+        {
+            Console.WriteLine($"missing: {(engines.Count == 0 ? Engine.Install : AppRuntime.All[0].Install)}");
+            return 1;
+        }
+
+        var passed = 0;
+        foreach (var (engine, kind) in engines.SelectMany(engine => kinds.Select(kind => (engine, kind))))
+        {
+            using var run = new OverloadRun(engine, kind);
+            var result = await run.RunAsync();
+            Console.WriteLine($"{engine.Name,-12}{kind,-10}{(result.Passed ? "ok" : "FAILED"),-8}{result.Text}");
+            passed += result.Passed ? 1 : 0;
+        }
+
+        Console.WriteLine($"RESULT apps overload={passed}/{engines.Count * kinds.Length}");
+        return passed == engines.Count * kinds.Length ? 0 : 1;
     }
 
     private static async Task<int> RunAsync(string[] only, string? on, int moves)

@@ -11,13 +11,15 @@ internal sealed class EngineCluster : IDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
     private readonly Engine engine;
+    private readonly string[] options;
     private readonly IReadOnlyList<int> busPorts = Peer.FreePorts(3);
     private readonly List<Peer> servers;
     private string[] ids = [];
 
-    public EngineCluster(Engine engine)
+    /// <param name="options">Further flags of each server.</param>
+    public EngineCluster(Engine engine, params string[] options)
     {
-        this.engine = engine;
+        (this.engine, this.options) = (engine, options);
         servers = [.. Enumerable.Range(0, Ports.Length).Select(Start)];
     }
 
@@ -60,5 +62,6 @@ internal sealed class EngineCluster : IDisposable
     public void Dispose() => servers.ForEach(server => server.Dispose());
 
     private Peer Start(int server) => engine.Start(Ports[server], [
-        "--cluster-enabled", "yes", "--cluster-port", $"{busPorts[server]}", "--appendonly", "yes", "--appendfsync", "everysec"]);
+        "--cluster-enabled", "yes", "--cluster-port", $"{busPorts[server]}", "--appendonly", "yes", "--appendfsync", "everysec",
+        .. options]);
 }

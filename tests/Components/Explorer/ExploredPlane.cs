@@ -139,6 +139,7 @@ internal sealed class ExploredPlane : IAsyncDisposable
     {
         services.RemoveAll<IHostedService>().AddSingleton<TimeProvider>(Time).AddSingleton(QuickPasswords.Hasher)
             .AddSingleton<ThresholdDriver>().AddSingleton<PlanJob>().AddSingleton<ClientEffectRecorder>()
+            .AddSingleton<ClientTroubleMonitor>()
             .AddSingleton(provider => ActivatorUtilities.CreateInstance<RolloutDriver>(provider, () => double.NaN))
             .AddSingleton(provider => ActivatorUtilities.CreateInstance<WebhookSender>(provider, new Receiver(), "explorer"));
         if (shape.Engine != Engine.Nodes)

@@ -232,9 +232,12 @@ public sealed partial class PlanPage
     private async Task AcknowledgeAsync()
     {
         var id = plan!.Summary.Id;
+        var (subject, risk) = plan.Summary.ClientTrouble is { HoldsPolicies: true }
+            ? ("the clients' trouble after", "If the cause remains, the next plan can hurt more clients.")
+            : ("the miss of", "If the cause remains, the next plan copies data and does not help either.");
         await AskAsync(
-            $"Acknowledge the miss of plan {Labels.ShortId(id)}", ["The alert ends.", "Policies may approve plans for its nodes again."],
-            "If the cause remains, the next plan copies data and does not help either.", "Turn off the policy.",
+            $"Acknowledge {subject} plan {Labels.ShortId(id)}", ["The alert ends.", "Policies may approve plans for its nodes again."],
+            risk, "Turn off the policy.",
             new ApiCall("POST", $"/api/v1/plans/{id}/acknowledge", JsonSerializer.Serialize(new { reason = "…" })),
             why => Promises.AcknowledgeAsync(id, UserName, why, Gone));
         await ReloadAsync();

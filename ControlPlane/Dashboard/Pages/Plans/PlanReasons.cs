@@ -100,8 +100,8 @@ internal sealed class PlanReasons(ClusterTerms terms)
         {
             var shown = Relevant(timeline, spot.Limit, now);
             TimelinePoint[] ahead = [shown[0] with { At = now }, .. shown, shown[^1] with { At = shown[^1].At + (shown[^1].Span / 2) }];
-            series.Add(Line("Forecast without this plan", "err", ahead, p => p.Without) with { Dashed = true });
-            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true });
+            series.Add(Line("Forecast without this plan", "err", ahead, p => p.Without) with { Dashed = true, Step = "middle" });
+            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true, Step = "middle" });
         }
 
         var sums = series.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s.Times.LastOrDefault()}:{s.Values.Sum():0.000}"));

@@ -72,13 +72,18 @@ public sealed partial class PlansPage
     {
         get
         {
-            var waiting = plans.Where(p => p.State == PlanState.Proposed).ToArray();
+            var waiting = plans.Where(p => p is { State: PlanState.Proposed, LeftToPolicy: false }).ToArray();
             var scheduled = plans.Count(p => p.State == PlanState.Scheduled);
             var running = plans.Count(p => p.State == PlanState.Running);
             var first = waiting.Length == 0
                 ? "No plan needs approval."
                 : $"{Show.Of(waiting.Length, "plan needs", "plans need")} approval{Until(waiting)}.";
             var others = new List<string>();
+            if (plans.Count(p => p.LeftToPolicy) is > 0 and var left)
+            {
+                others.Add($"{left} left to a policy");
+            }
+
             if (scheduled > 0)
             {
                 others.Add($"{scheduled} scheduled");
@@ -164,6 +169,7 @@ public sealed partial class PlansPage
     {
         PlanState.Running => PlanState.Approved.Label(),
         not PlanState.Proposed => plan.State.Label(),
+        _ when plan.LeftToPolicy => "A policy approves its moves when they are due",
         _ when plan.PolicyVerdict.Length == 0 || !plan.IsForLoad || !ActivePolicies.Any() => "Needs approval",
         _ => $"Needs approval: {Zone.InText(plan.PolicyVerdict, Queries.Summary().Now)}",
     };

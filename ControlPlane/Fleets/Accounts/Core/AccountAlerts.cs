@@ -25,11 +25,14 @@ internal static class AccountAlerts
             };
         }
 
-        // Scripts have an alert of their own.
         var main = account.KeylessCommands.FirstOrDefault(command => !CommandLoad.IsUpkeep(command.Name));
-        if (main is { Name: not CommandLoad.Scripts } && account.Cpu is { } cpu && account.HasKeylessLoad(capacity))
+        if (main is not null && account.Cpu is { } cpu && account.HasKeylessLoad(capacity))
         {
-            var cause = new HeatCause(CauseKind.Keyless, main.Millicores / cpu.Total) { Command = main.Name };
+            var cause = new HeatCause(CauseKind.Keyless, main.Millicores / cpu.Total)
+            {
+                Command = main.Name,
+                Clients = account.ClientsOf(main.Name),
+            };
             yield return new NodeProblem(
                 "Load without a key",
                 $"About {Words.Percent(cause.Share!.Value)} of the server's CPU goes to {cause.Summary}. {cause.Remedy}",

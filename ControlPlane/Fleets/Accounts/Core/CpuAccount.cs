@@ -10,6 +10,9 @@ internal sealed record CpuInterval(
     double Total, double Slots, double Replication, IReadOnlyDictionary<string, double> Keyless, IReadOnlyDictionary<string, double> Slow)
 {
     public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
+
+    /// <summary>The part of the slots' time that is inside scripts which the server charges to no slot.</summary>
+    public double Scripts { get; init; }
 }
 
 /// <summary>Moving means of what a server's CPU is spent on, in millicores. Immutable.</summary>
@@ -21,6 +24,9 @@ internal sealed record CpuAccount(
 
     /// <summary>An entry below this share of the server's CPU is dropped.</summary>
     private const double LeastShare = 0.01;
+
+    /// <summary>With this share of a server's CPU inside scripts, an error in their division can mislead a plan.</summary>
+    private const double ScriptShare = 0.1;
 
     /// <summary>A server's first reading may be of its start or of a bulk load, so the mean of this long is its usual load.</summary>
     private const double LearningSeconds = 120;
@@ -37,6 +43,9 @@ internal sealed record CpuAccount(
 
     /// <inheritdoc cref="ServerAccount.UsualKeyless"/>
     public IReadOnlyDictionary<string, Baseline> UsualKeyless { get; init; } = new Dictionary<string, Baseline>();
+
+    /// <inheritdoc cref="CpuInterval.Scripts"/>
+    public double Scripts { get; init; }
 
     private double AgeSeconds { get; init; }
 
@@ -73,6 +82,7 @@ internal sealed record CpuAccount(
             Means(before?.ReadSlots, readSlots.ToDictionary()))
         {
             Ranges = split.Ranges,
+            Scripts = Mean(before?.Scripts, split.Scripts),
         };
     }
 
@@ -100,6 +110,7 @@ internal sealed record CpuAccount(
         SlowCommands = Ranked(Slow),
         ReadSlots = ReadSlots,
         SlotRanges = Ranges,
+        EstimatesScripts = Scripts > ScriptShare * Parts.Total,
         UsualSlots = UsualSlots,
         UsualKeyless = UsualKeyless,
     };

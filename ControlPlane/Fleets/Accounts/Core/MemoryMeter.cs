@@ -29,6 +29,8 @@ internal sealed class MemoryMeter
     /// <summary>Samples are noisy. A prefix has to gain this share of what all data gains, or the second share of all data.</summary>
     private const double ShareOfGain = 0.4, ShareOfData = 0.15;
 
+    private const double FullShare = 0.9;
+
     /// <summary>The lengths of the intervals that are tried, in polls.</summary>
     private static readonly int[] Strides = [2, 12, 120];
 
@@ -67,8 +69,9 @@ internal sealed class MemoryMeter
         double? First(Func<Reading[], double?> rate) => windows.Select(rate).FirstOrDefault(found => found is not null);
 
         var maxMemory = Known(server.MaxMemory);
+        var isFull = now.Used >= FullShare * maxMemory;
         double? Rate(MemoryCause part) =>
-            First(window => RateOf(window, part)) ?? (ShareOfGrowth(part, now) * First(window => RateOf(window, Data)));
+            First(window => RateOf(window, part, isFull)) ?? (ShareOfGrowth(part, now) * First(window => RateOf(window, Data)));
         var parts = now.Parts.Where(part => part.Bytes > 0 && part.Bytes >= LeastShare * now.Used)
             .Select(part => part with { BytesPerSecond = IsBacklog(part, server) ? null : Rate(part) });
 
@@ -114,12 +117,14 @@ internal sealed class MemoryMeter
     private static bool IsBacklog(MemoryCause part, MemoryReading server) =>
         part.Kind == MemoryKind.Replication && part.Bytes < LeastGainBytes + server.Backlog;
 
-    private static double? RateOf(Reading[] window, MemoryCause part)
+    // A prefix also gains while more of its slots are sampled. Only in a full cache can it grow at the cost of other keys.
+    private static double? RateOf(Reading[] window, MemoryCause part, bool isFull)
     {
         double Size(Reading reading) => SizeOf(part, reading);
         var gain = Size(window[^1]) - Size(window[0]);
         var leads = RateOf(window, Data) is not null && gain >= ShareOfGain * (Data(window[^1]) - Data(window[0]));
-        return !part.MoveHelps || leads || gain >= ShareOfData * Data(window[^1]) ? RateOf(window, Size) : null;
+        var isReal = isFull || Data(window[^1]) - Data(window[0]) >= gain / 2;
+        return !part.MoveHelps || leads || (isReal && gain >= ShareOfData * Data(window[^1])) ? RateOf(window, Size) : null;
     }
 
     private static double? RateOf(Reading[] window, Func<Reading, double> size) => TrendOf(window, size)?.PerSecond;

@@ -66,6 +66,7 @@ internal sealed class NodeClientMeter
             CommandsPerSecond = Math.Max(figures.CommandsPerSecond, calls / seconds),
             MeanMs = calls > 0 ? Growth(a => a.Clients.Micros) / calls / 1000 : null,
             ErrorsPerSecond = Growth(a => a.Clients.Errors.Where(code => code.Key != "MOVED").Sum(code => code.Value)) / seconds,
+            RedirectsPerSecond = Growth(a => a.Clients.Errors.GetValueOrDefault("MOVED")) / seconds,
             EvictionsPerSecond = Growth(a => a.Keys.Evicted) / seconds,
             RejectedPerSecond = Growth(a => a.Clients.Rejected) / seconds,
             HitRatio = hits + misses > 0 ? hits / (hits + misses) : null,

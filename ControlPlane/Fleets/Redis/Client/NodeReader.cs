@@ -36,7 +36,9 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private CounterSchedule schedule = new();
     private SlotSet countedSlots = SlotSet.Empty;
     private DateTimeOffset setupAt;
+    private JobListReader jobList = new();
     private DateTimeOffset usersAt;
+    private DateTimeOffset probedAt;
     private DateTimeOffset uncountedAt;
     private bool isCancelRightDue;
 
@@ -53,7 +55,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         {
             Error = connecting!.Exception?.InnerException as ServerException ?? Error;
             Connection?.Dispose();
-            (connecting, last, schedule) = (null, null, new CounterSchedule());
+            (connecting, last, schedule, jobList) = (null, null, new CounterSchedule(), new JobListReader());
         }
 
         connecting ??= ServerConnection.OpenAsync(address, access, closing.Token);
@@ -96,7 +98,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var isSetupDue = last is null || depth.HasFlag(PollDepth.Rights) || time.GetUtcNow() - setupAt > SetupKept;
         var readsJobs = isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || last.Jobs.Any(job => job.IsLive);
         var checksAuth = depth.HasFlag(PollDepth.Rights) || (readsJobs && access.MovesSlots);
-        var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs, checksAuth);
+        var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs, checksAuth, isSetupDue);
         var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
         isCancelRightDue |= isSetupDue || setup.MayCancel == false;
 
@@ -138,6 +140,11 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var (counted, info, at) = await ReadLoadAsync(server, depth.HasFlag(PollDepth.Load) ? owned : null, setup, maySkip, clusterInfo);
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
         setup = setup with { IsManaged = server.IsManaged = ManagedService.Runs(setup, info, self, access.User, users is not null) };
+        if (setup.Dialect != MigrationDialect.None && (depth.HasFlag(PollDepth.Rights) || (isSetupDue && IsProbeDue(setup, info, users))))
+        {
+            (setup, probedAt) = (setup with { Readiness = await MoveProbe.RunAsync(server, setup.Dialect, info) }, time.GetUtcNow());
+        }
+
         var snapshot = new NodeSnapshot(address, at, info, info["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
@@ -154,14 +161,20 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         };
     }
 
+    // The probe counts as an error on the server, so it is repeated only when its answer may have changed.
+    private bool IsProbeDue(NodeSetup setup, ServerInfo info, AclUsers? users) => access.MovesSlots
+        && (setup.Readiness is not { IsReady: true } || time.GetUtcNow() - probedAt > RefusalKept
+            || !info.Modules.SequenceEqual(last!.Info.Modules) || (users is not null && last.Users?.LostOn(users).Any() == true));
+
     // Pipelined, because on a saturated server each round trip waits for all clients, and delays the moves that relieve it.
     private async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs, string Nodes)> ReadTopologyAsync(
-        ServerConnection server, bool readsJobs, bool checksAuth)
+        ServerConnection server, bool readsJobs, bool checksAuth, bool isSetupDue)
     {
-        var listing = readsJobs ? SetupProbe.ReadAsync(server, last?.Setup) : Task.FromResult((last!.Setup, last.Jobs));
-        if (last is null)
+        var takesSeveral = last is null || jobList.IsLong;
+        var listing = readsJobs ? jobList.ReadAsync(server, last?.Setup, !isSetupDue) : Task.FromResult((last!.Setup, last.Jobs));
+        if (takesSeveral)
         {
-            // Finding the dialect takes several commands, which have to precede CLUSTER NODES.
+            // Finding the dialect, or whether a long list has changed, has to precede CLUSTER NODES.
             await listing;
         }
 

@@ -9,15 +9,15 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 internal sealed class ServerConnection : IDisposable
 {
     /// <summary>
-    /// The library would use these three to discover the cluster, and connect to every announced address, which fails behind NAT and
+    /// The library would use these to discover the cluster, and connect to every announced address, which fails behind NAT and
     /// grows with the square of the nodes. So they are disabled under their own names and sent under the names of unused commands.
     /// </summary>
     private static readonly Dictionary<string, string> Aliases =
-        new() { ["CLUSTER"] = "DBSIZE", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE" };
+        new() { ["CLUSTER"] = "DBSIZE", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE", ["CLIENT"] = "PUBSUB" };
 
     /// <summary>The handshake would need rights for these, and SET would write a key.</summary>
     private static readonly string[] Disabled =
-        ["SET", "GET", "CLIENT", "SENTINEL", "HELLO", "ECHO", "TIME", "SUBSCRIBE", "PUBLISH", "SELECT"];
+        ["SET", "GET", "SENTINEL", "HELLO", "ECHO", "TIME", "SUBSCRIBE", "PUBLISH", "SELECT"];
 
     private static readonly CommandMap Commands = CommandMap.Create(
         Disabled.Concat(Aliases.Keys).Select(name =>
@@ -172,7 +172,7 @@ internal sealed class ServerConnection : IDisposable
     private static string RightOf(string command, object[] arguments, string error) =>
         error.Contains("to access", StringComparison.Ordinal)
             ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
-        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "OBJECT" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG"
+        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "OBJECT" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG" or "CLIENT" or "ACL"
             ? $"{command}|{arguments[0]}".ToLowerInvariant()
         : command.ToLowerInvariant();
 #pragma warning restore CA1308

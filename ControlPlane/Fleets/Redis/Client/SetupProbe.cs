@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
-using ShardConsole.Shared.Cluster;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -29,6 +28,7 @@ internal static class SetupProbe
             Denied = denied is null ? [] : [denied],
             RequiresAuth = server.RequiresAuth,
             MayCancel = earlier?.MayCancel,
+            Readiness = earlier?.Readiness,
         };
         return (setup, jobs);
     }
@@ -41,6 +41,7 @@ internal static class SetupProbe
         [
             "GET", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write", "cluster-databases",
             "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del",
+            .. ClientSettings.Names.Except(["min-replicas-to-write"]),
         ];
         return server.AskAsync("CONFIG", checksAuth ? [.. arguments, "masterauth"] : arguments).OrErrorAsync();
     }
@@ -63,6 +64,7 @@ internal static class SetupProbe
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
             AnnouncesClientAddress = config?.Any(setting =>
                 setting.Key.StartsWith("cluster-announce", StringComparison.Ordinal) && setting.Value.Length > 0),
+            Settings = config is null ? null : new ClientSettings(config),
             IoThreads = Number("io-threads"),
             MinReplicasToWrite = Number("min-replicas-to-write"),
             Databases = Number("cluster-databases"),
@@ -101,19 +103,9 @@ internal static class SetupProbe
             (await server.AskAsync("HOTKEYS", "GET").OrErrorAsync()).Error,
             (await server.AskAsync("SLOWLOG", "GET", 0).OrErrorAsync()).Error,
             (await server.AskAsync("COMMANDLOG", "GET", 0, "large-reply").OrErrorAsync()).Error,
+            (await server.AskAsync("CLIENT", "LIST", "ID", long.MaxValue).OrErrorAsync()).Error,
+            setup.Dialect == MigrationDialect.Export ? (await server.AskAsync("ACL", "LOG", 0).OrErrorAsync()).Error : null,
         };
-        if (setup.Dialect == MigrationDialect.Export)
-        {
-            errors.Add((await server.AskAsync("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot.Count, 0, "NODE", "-").OrErrorAsync()).Error);
-            var (config, _) = await server.AskAsync("CONFIG", "GET", "masteruser").OrErrorAsync();
-            var user = config?.Texts().GetValueOrDefault("masteruser");
-            setup = setup with
-            {
-                WeakPrimaryUser = user is { Length: > 0 } && await MayRunAsync(server, user, "CLUSTER", "SYNCSLOTS", "ACK") == false
-                    ? user : null,
-            };
-        }
-
         setup = access.ChangesMembers ? await WithMemberRightsAsync(server, access.User, setup) : setup;
         return setup with { Denied = [.. setup.Denied.Union(errors.Where(e => e?.Fault == ServerFault.Denied).Select(e => e!.Right))] };
     }
@@ -132,7 +124,7 @@ internal static class SetupProbe
     }
 
     /// <summary>Null if ACL DRYRUN is not available.</summary>
-    private static async Task<bool?> MayRunAsync(ServerConnection server, string user, params string[] command) =>
+    public static async Task<bool?> MayRunAsync(ServerConnection server, string user, params string[] command) =>
         (await server.AskAsync("ACL", ["DRYRUN", user, .. command]).OrErrorAsync()).Reply is { } reply ? reply.ToString() == "OK" : null;
 
     /// <summary>The server's dialect and migrations, or the right that listing them needs.</summary>

@@ -47,7 +47,7 @@ internal static class FleetAlerts
             .Where(m => matches(m) && m.Log[^1].UnixMs > (view.At - RecentFor).ToUnixTimeMilliseconds())
             .DistinctBy(m => m.Job!.Slots).TakeLast(MostPerKind);
 
-        var willMove = MoveChecks.AdviceOnly(view, policy) is null;
+        var willMove = MoveChecks.WhyNeverMoved(view, policy) is null;
         return
         [
             .. Recent(m => m is { Phase: MigrationPhase.Aborted, Job.HandedOverUnixMs: > 0 })
@@ -64,7 +64,8 @@ internal static class FleetAlerts
                 ? new[] { Alert(ConditionTable.MovesPaused, "", "Rebalancing was paused automatically", halt.Reason) } : [],
             .. PerNode("A slot is open on", s => !policy.HasOwner || StaysOpen(s) ? Diagnosis.OpenSlot(s) : null),
             .. PerNode("A migration's fork is stuck on", StuckFork),
-            .. PerNode("Slots cannot move from", s => willMove && s.Line.IsPrimary ? Diagnosis.Link(s, view.Topology) : null),
+            .. PerNode("Slots cannot move from", s =>
+                willMove && s.Line.IsPrimary ? Diagnosis.Start(s, policy.User) ?? Diagnosis.Link(s, view.Topology) : null),
             .. PerNode("Moves are risky from", s => willMove && s.Line.IsPrimary ? Diagnosis.IoThreads(s, policy.User) : null),
         ];
     }

@@ -22,9 +22,6 @@ internal sealed record LoadReadings(IReadOnlyDictionary<string, LoadReport> Repo
 
     /// <summary>Of the servers that answered, by id.</summary>
     public IReadOnlyDictionary<string, ServerReading> Servers { get; init; } = new Dictionary<string, ServerReading>();
-
-    /// <summary>Where the measured load is incomplete.</summary>
-    public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 }
 
 /// <summary>What the polls and probes have found out about one server.</summary>
@@ -38,6 +35,12 @@ internal sealed record ServerReading(
 
     /// <summary>Its slots that have too many keys to be weighed.</summary>
     public IReadOnlyList<SlotCounters> Crowded { get; init; } = [];
+
+    /// <inheritdoc cref="ServerAccount.Clients"/>
+    public IReadOnlyList<BlamedClients> Clients { get; init; } = [];
+
+    /// <inheritdoc cref="ServerAccount.NoClientList"/>
+    public string? NoClientList { get; init; }
 }
 
 /// <summary>Translates a view and a ledger into the state behind the port.</summary>
@@ -88,11 +91,8 @@ internal static class FleetStates
                 ? "The load of slots is estimated from their key counts, or from a MONITOR window. Plans for load wait for such a window. "
                     + Diagnosis.Describe(p, why) : null)
                 .FirstOrDefault(reason => reason is not null),
-            Alerts =
-            [
-                .. FleetAlerts.Of(view, nodes, ledger, policy),
-                .. readings.Alerts.Select(alert => alert with { Rule = ConditionTable.KeylessLoad }),
-            ],
+            Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy)],
+            BlockedSource = view.Shards.Select(shard => MoveChecks.WhyNoSource(shard.Primary, view, policy)).OfType<string>().FirstOrDefault(),
             HotKeys = readings.HotKeys,
             Stalls = costs.Stalls(),
             RefusedTargets = costs.RefusedTargets(),
@@ -126,6 +126,8 @@ internal static class FleetStates
         Split = reading?.Split ?? (server.Latest?.Setup.Stats == SlotStats.Enabled ? LoadSplit.Counters : LoadSplit.Guess),
         CostlyKeys = reading?.Keys ?? [],
         Memory = reading?.Memory,
+        Clients = reading?.Clients ?? [],
+        NoClientList = reading?.NoClientList,
         NoHotKeys = reading?.NoHotKeys,
         NoSlowLog = reading?.NoSlowLog,
         Spins = server.Latest?.Info.Spins == true,
@@ -149,6 +151,7 @@ internal static class FleetStates
             RunId = info?["run_id"] ?? "",
             HasIoThreads = server.Latest?.Setup.IoThreads > 1 || info?.HasIoThreads == true,
             Aliases = server.Aliases,
+            ClientState = info?.ClientState,
             LacksMemoryLimit = !server.HasMemoryLimit,
             Vitals = server.Now?.Info.VitalsAt(server.Now.At),
 

@@ -48,6 +48,8 @@ internal static class HeatCauses
             state.IsResharding ? "Slots are moving. On their source and target, the causes date from before that move." : null,
             account?.Split == LoadSplit.Guess ? $"The load of its slots is unknown. Open {HeatText.MonitorWindow}." : null,
             account?.Split == LoadSplit.Learning ? "Some clients pipeline. The shares are rough until a few more polls show which." : null,
+            account?.EstimatesScripts == true ? "The server charges most scripts to no slot, so their slots' shares are estimates." : null,
+            account?.NoClientList is { } unread ? $"The clients behind its causes are not named. {unread}" : null,
             account?.Spins == true ? "Its main thread spins while it waits for I/O threads, so its CPU is overstated." : null,
             account?.NoSlowLog is { } why && why != noKeys ? $"The keys of slow commands are unknown. {why}" : null,
             account?.NoHotKeys is { } reason && noKeys is null ? $"A hot key may go unnamed. {reason}" : null,
@@ -185,7 +187,7 @@ internal static class HeatCauses
         var named = account.KeylessCommands.Where(command => command.Millicores >= LeastShare * cpu.Total).ToList();
         HeatCause Of(CommandLoad command) => command.Name == CommandLoad.Unexplained
             ? new(CauseKind.Unexplained, command.Millicores / cpu.Total)
-            : new(CauseKind.Keyless, command.Millicores / cpu.Total) { Command = command.Name };
+            : new(CauseKind.Keyless, command.Millicores / cpu.Total) { Command = command.Name, Clients = account.ClientsOf(command.Name) };
 
         return named.Select(command => With(Of(command), account.UsualKeyless.GetValueOrDefault(command.Name), cpu.Total))
             .Append(new HeatCause(CauseKind.Keyless, (cpu.Keyless - named.Sum(command => command.Millicores)) / cpu.Total));

@@ -23,6 +23,9 @@ internal static class KeyGroupTable
     /// <summary>It also has to have this multiple of their mean load.</summary>
     private const double HotKeyFactor = 5;
 
+    /// <summary>On an idle node, a few chance requests make any slot stand out.</summary>
+    private const double LeastHotUtilisation = 0.002;
+
     public static KeyGroupReport Of(IReadOnlyList<KeyCell> cells)
     {
         var nodes = NodesOf(cells);
@@ -91,7 +94,8 @@ internal static class KeyGroupTable
 
         var name = Most(n => n.Tag, byLoad && millicores > 0) ?? Most(n => n.Key, byLoad)
             ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*", byLoad);
-        var standsOut = node.Cells >= LeastSlots && millicores > node.Load * Math.Max(HotKeyShare, HotKeyFactor / node.Cells);
+        var standsOut = node.Cells >= LeastSlots && millicores > node.Load * Math.Max(HotKeyShare, HotKeyFactor / node.Cells)
+            && millicores >= LeastHotUtilisation * cell.Capacity;
         var key = Most(n => n.Key, ofLoad: true);
         return new HotSlot(
             parts[0].Slot, cell.Segment, name, cell.Node, millicores, Utilisation(millicores, cell), millicores / Math.Max(1e-9, node.Load),

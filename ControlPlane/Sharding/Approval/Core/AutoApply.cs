@@ -39,6 +39,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>The earlier plan that missed its promise on a node which this one offloads; otherwise null.</summary>
     public Restraint? HeldBy { get; init; }
 
+    /// <summary>An earlier plan whose clients are in trouble; otherwise null.</summary>
+    public PolicyHold? Hold { get; init; }
+
     /// <summary>A server without a known memory limit that the plan takes above the most that any has held; otherwise null.</summary>
     public string? MayOverfill { get; init; }
 

@@ -26,6 +26,8 @@ internal static class PolicyChecks
         new("not-empty", "the plan has an action", c => c.Plan.Moves == 0 ? "the plan has no moves" : null),
         new("promise", "it offloads no node on which an earlier plan missed its promise",
             c => c.Plan.HeldBy is { } miss ? $"plan {miss.Plan[..4]} missed its promise on {miss.Name}, so a person must approve" : null),
+        new("clients", "no earlier plan has left clients with redirects or errors that last",
+            c => c.Plan.Hold is { } hold ? $"{hold.Reason}, so a person must approve" : null),
         new("memory-limit", "no server with an unknown memory limit would hold more than any server has held",
             c => c.Plan.MayOverfill is { } server
                 ? $"{server} has no known memory limit and would hold more than any server has held, so a person must approve" : null),

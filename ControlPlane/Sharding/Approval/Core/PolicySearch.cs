@@ -59,6 +59,7 @@ internal static class PolicySearch
             MayOverfill = PlanDoubts.Of(plan, facts.Cluster)?.Exceeds,
             Stall = PlanStalls.Longest(plan, facts.Cluster),
             HeldBy = facts.Restraints.FirstOrDefault(restraint => restraint.IsMiss && facts.Input.Offloads(plan, restraint.Node)),
+            Hold = facts.Settings.FirstHold,
             SpentBytes = facts.SpentBytes,
         };
 

@@ -160,9 +160,12 @@ internal static class PromiseCheck
         var drift = Math.Max(0, nodes.Select(node => node.Measured - node.Expected).Order().ElementAtOrDefault((nodes.Count - 1) / 2));
         var pledges = terms.Pledges.ToDictionary(pledge => pledge.Node);
         bool IsOverloaded(NodePromise node) => pledges[node.Node].IsInvolved && sample.Episodes.Of(node.Name) is { IsOver: true };
+
+        // A move is the only way to measure the scripts of a slot, so the next plan corrects a wrong estimate without a person.
+        var isEstimate = terms.Pledges.Any(pledge => pledge.IsInvolved && members.GetValueOrDefault(pledge.Node)?.EstimatesScripts == true);
         return nodes.ConvertAll(node => node with
         {
-            Miss = IsOverloaded(node) ? MissOf(pledges[node.Node], node, drift) : null,
+            Miss = IsOverloaded(node) && !isEstimate ? MissOf(pledges[node.Node], node, drift) : null,
             IsImplausible = node.Expected > Math.Max(Implausible * node.Measured, node.Measured + PlanLimits.Far),
             IsOverloaded = IsOverloaded(node),
         });

@@ -86,6 +86,11 @@ internal sealed class StartGate(FleetState cluster, SettingsSnapshot inForce, Da
             return Hold(PlanWaitKind.RebalancingPaused, $"rebalancing is paused by {cluster.HaltedBy}");
         }
 
+        if (inForce.FirstHold is { } hold && (mandate.Resize ?? mandate).Terms.Policy is not null)
+        {
+            return Hold(PlanWaitKind.ClientTrouble, $"{hold.Reason}, and a policy approved this plan");
+        }
+
         return Calendar.WhyClosed(now) switch
         {
             null => new GateVerdict.Open(),

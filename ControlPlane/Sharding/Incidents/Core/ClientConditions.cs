@@ -16,8 +16,11 @@ internal sealed class ClientConditions
     /// <summary>After this long, the new level is the usual one.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromHours(6);
 
+    /// <summary>A trouble that returns after this long is a new one.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+
     // The past would otherwise catch up with a lasting trouble, and end it.
-    private readonly Dictionary<(string, ConditionRule), (Level Usual, DateTimeOffset Since)> risen = [];
+    private readonly Dictionary<(string, ConditionRule), (Level Usual, DateTimeOffset Since, DateTimeOffset SeenAt)> risen = [];
 
     private readonly Queue<(NodeId Node, DateTimeOffset At, MemoryExplanation Memory)> memories = [];
 
@@ -26,7 +29,7 @@ internal sealed class ClientConditions
     {
         if (stored.UsualShare is { } share)
         {
-            risen[(stored.Subject, ConditionTable.Of(stored.Kind))] = (new Level(share, 0), now);
+            risen[(stored.Subject, ConditionTable.Of(stored.Kind))] = (new Level(share, 0), now, now);
         }
     }
 
@@ -140,7 +143,7 @@ internal sealed class ClientConditions
             return null;
         }
 
-        risen.TryAdd(key, (usual, now));
+        risen[key] = (usual, now - known.SeenAt < Pause ? known.Since : now, now);
         return (usual, current);
     }
 

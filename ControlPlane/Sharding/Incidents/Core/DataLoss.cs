@@ -53,7 +53,8 @@ internal static class DataLoss
         if (now.RunId == before.RunId)
         {
             return has.Flushes > had.Flushes && HasShrunk(before, now) && !silences.Any(silence => silence.ExpectsFlush(now.Server))
-                ? Loss("A client ran FLUSHALL or FLUSHDB. If that is routine, declare it with: silences add --flushes.") : null;
+                ? Loss("A client ran FLUSHALL or FLUSHDB, or flushed slots. If that is routine, declare it with: silences add --flushes.")
+                : null;
         }
 
         if (has.IsDurable)

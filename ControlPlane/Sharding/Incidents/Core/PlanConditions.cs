@@ -17,22 +17,6 @@ internal static class PlanConditions
 
     public static readonly PageLink CapacityPage = new(Urls.Capacity, "View capacity");
 
-    /// <summary>A plan that no policy has approved this long before its start needs a person after all. Model time.</summary>
-    private static readonly TimeSpan LastCall = TimeSpan.FromMinutes(5);
-
-    /// <summary>The plan is not due yet, and a policy will then approve it, or the parts of it that fit its bounds.</summary>
-    public static bool IsLeftToPolicy(StoredPlan plan, SettingsValues settings, DateTimeOffset now)
-    {
-        if (plan is not { State: PlanState.Proposed, RequestedBy: null, Damage: null, StartAt: { } start } || start - now <= LastCall)
-        {
-            return false;
-        }
-
-        var isDivisible = plan.Plan.Kind is Planner.Predictive or Planner.Reactive;
-        var facts = isDivisible ? plan.Facts with { Moves = 1, Bytes = 0, CutFrom = plan.Largest } : plan.Facts;
-        return AutoApply.Decide(settings, facts, start).Approves;
-    }
-
     public static IEnumerable<Condition> OfPlans(IEnumerable<StoredPlan> plans, FleetState state)
     {
         foreach (var plan in plans.Where(plan => !plan.IsLowPriority && plan is not { IsPrecaution: true, State: PlanState.Proposed }))
@@ -94,6 +78,13 @@ internal static class PlanConditions
             Instance = plan.Key,
             Page = new PageLink(Urls.Plan(plan.Key[..4]), $"Review plan {plan.Key[..4]}"),
         }) ?? [];
+
+    public static IEnumerable<Condition> OfHolds(IEnumerable<PolicyHold> holds) => holds.Select(hold =>
+        ConditionTable.ClientsHurt.On(hold.Trouble.Node, ClientTroubleText.Title(hold), hold.Trouble.Summary) with
+        {
+            Instance = hold.Plan,
+            Page = new PageLink(Urls.Plan(hold.Plan[..4]), $"Review or revert plan {hold.Plan[..4]}"),
+        });
 
     public static Condition? OfShortage(CapacityReport? report)
     {

@@ -27,7 +27,8 @@ internal static class IncidentReview
     public static IncidentReport Of(Incident incident, TimelineView view, DateTimeOffset now)
     {
         var (since, end, servers) = (incident.Since, incident.ResolvedAt ?? now, incident.Servers);
-        var actions = view.Events.Where(e => e.At >= since - Lag && e.At <= end + Lag)
+        DateTimeOffset From(TimelineEvent e) => since - (e.Kind == TimelineEventKind.Plan && MayFollowMove(incident) ? TakesEffect : Lag);
+        var actions = view.Events.Where(e => e.At >= From(e) && e.At <= end + Lag)
             .Where(e => e.Servers.Count == 0 || servers.Count == 0 || e.Servers.Intersect(servers).Any())
             .Where(e => Concerns(e, incident)).DistinctBy(e => e.Title).Take(MaxActions).Reverse().ToList();
         var rises = RisesOf(incident, view, end);
@@ -41,8 +42,11 @@ internal static class IncidentReview
         return new IncidentReport(incident, rises, null, actions, helped, result);
     }
 
+    private static bool MayFollowMove(Incident incident) =>
+        incident.Conditions.Any(c => c.Kind == ConditionTable.ErrorsRose.Kind || c.Kind == ConditionTable.ClientsHurt.Kind);
+
     // No plan or setting mends a failed server.
-    private static bool Concerns(TimelineEvent e, Incident incident) => incident.Group != CauseGroup.Availability
+    private static bool Concerns(TimelineEvent e, Incident incident) => incident.Group != CauseGroup.Availability || MayFollowMove(incident)
         || e.Kind is not (TimelineEventKind.Plan or TimelineEventKind.Settings or TimelineEventKind.LeaderChange);
 
     private static bool CanHelp(TimelineEvent e) => e.PlanState == PlanState.Done

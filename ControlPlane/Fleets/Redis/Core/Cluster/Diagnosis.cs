@@ -53,12 +53,21 @@ internal static class Diagnosis
         { Dialect: MigrationDialect.Export, HasPrimaryAuth: false } when topology.Servers.Any(s => s.Now?.Setup.RequiresAuth == true) =>
             new(FindingLevel.Moves, "primaryauth is not set, so this node cannot authenticate to the target of a move. "
                 + "With ACL users, set primaryuser too.", server.Run("CONFIG SET primaryauth PASSWORD")),
-        { Dialect: MigrationDialect.Export, WeakPrimaryUser: { } user } =>
-            new(FindingLevel.Moves, $"The primaryuser {user} may not migrate slots.",
-                server.Run($"ACL SETUSER {user} '+cluster|syncslots' +select +@write '~*'")),
+        { Readiness: { } readiness } when readiness.BreaksLink(server.Now.Info) => OfLinkUser(server, readiness, FindingLevel.Moves),
+        { Readiness.NeedsDefaultUser: true } =>
+            new(FindingLevel.Moves, "Valkey 9.0.0 exports slots as the default user, who may not. Upgrade it, or grant that.",
+                server.Run("ACL SETUSER default '+cluster|syncslots'")),
         { Dialect: not MigrationDialect.None, LacksTlsReplication: true } =>
             new(FindingLevel.Moves, "tls-replication is off, so this node cannot migrate slots to or from a TLS port.",
                 server.Run("CONFIG SET tls-replication yes")),
+        _ => null,
+    };
+
+    /// <summary>Why a server would start no migration; null if nothing is known against it.</summary>
+    public static Finding? Start(Server server, string user) => server.Latest?.Setup.Readiness switch
+    {
+        { Refusal: { } refusal } => new(FindingLevel.Moves, $"It refuses migrations: {refusal.TrimEnd('.')}."),
+        { DeniedRight: { } right } => Right(server, user, right, FindingLevel.Moves),
         _ => null,
     };
 
@@ -107,7 +116,9 @@ internal static class Diagnosis
 
         Finding?[] found =
         [
-            Stats(server, user), Link(server, topology), IoThreads(server, user), OpenSlot(server),
+            Stats(server, user), Start(server, user), Link(server, topology), IoThreads(server, user), OpenSlot(server),
+            now.Setup.Readiness is { LinkLacks: [_, ..] } readiness && !readiness.BreaksLink(now.Info)
+                ? OfLinkUser(server, readiness, FindingLevel.Note) : null,
             now.Setup.Dialect != MigrationDialect.None ? null : new(
                 FindingLevel.Note, $"{now.Info.Version} has no atomic slot migration (Valkey 9, Redis 8.4), so plans are advice."),
             !now.Setup.SyncsWhenEmptied ? null : new(
@@ -140,6 +151,11 @@ internal static class Diagnosis
         return found.OfType<Finding>();
     }
 
+    private static Finding OfLinkUser(Server server, MoveReadiness readiness, FindingLevel level) => new(
+        level, $"The primaryuser {readiness.LinkUser} may not migrate slots: it may not run {string.Join(", ", readiness.LinkLacks.Take(3))}"
+            + $"{(readiness.LinkLacks.Length > 3 ? " and other writes" : "")} on every key.",
+        server.Run($"ACL SETUSER {readiness.LinkUser} {MoveReadiness.LinkRules}"));
+
     // The doctor's command has only one poll, and so only the counts since the start.
     private static Finding? Overflows(Server server, ServerInfo info) =>
         (info.Number("sync_full"), info.Number("client_output_buffer_limit_disconnections")) is ( > 3 and var syncs, > 2 and var dropped)
@@ -154,6 +170,7 @@ internal static class Diagnosis
     {
         "cluster|countkeysinslot" when setup.Stats is SlotStats.Denied or SlotStats.Unsupported => FindingLevel.Watching,
         "hotkeys" or "config|get" or "slowlog|get" or "commandlog|get" or "object|idletime" or "object|freq" => FindingLevel.Note,
+        "client|list" or "acl|log" => FindingLevel.Note,
         _ => FindingLevel.Moves,
     };
 }

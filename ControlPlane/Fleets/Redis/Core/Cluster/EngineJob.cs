@@ -31,6 +31,12 @@ internal sealed record EngineJob(string Id, SlotSet Slots, bool IsImport, string
     /// <summary>The server gives no code for this, only its message.</summary>
     public bool RanOutOfMemory => Message.Contains("OOM", StringComparison.Ordinal);
 
+    /// <summary>A Valkey target failed a command of the stream. Only its log says why.</summary>
+    public bool HasRefusedCommand => IsImport && Message.Contains("Failed to process command", StringComparison.Ordinal);
+
+    /// <summary>What the target's ACL log says about that; null if nothing, or if it may not be read.</summary>
+    public AclDenial? Denial { get; init; }
+
     /// <summary>The copy is complete, and the slots are changing owner.</summary>
     public bool IsHandingOver => State.Contains("paus", StringComparison.Ordinal) || State.Contains("handoff", StringComparison.Ordinal)
         || State.Contains("failover", StringComparison.Ordinal) || State is "takeover" or "stream-eof" or "wait-stream-eof";

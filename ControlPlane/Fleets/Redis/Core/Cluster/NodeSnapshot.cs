@@ -93,8 +93,11 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     /// <summary>With its last slot it becomes a replica of the receiver. Only checked for scaling.</summary>
     public bool SyncsWhenEmptied { get; init; }
 
-    /// <summary>The primaryuser, if it is known to lack the right to migrate slots.</summary>
-    public string? WeakPrimaryUser { get; init; }
+    /// <summary>Null while the cluster is only watched, and without atomic migration.</summary>
+    public MoveReadiness? Readiness { get; init; }
+
+    /// <summary>Null without CONFIG GET.</summary>
+    public ClientSettings? Settings { get; init; }
 }
 
 /// <summary>Whether a server reports CPU and bytes per slot.</summary>

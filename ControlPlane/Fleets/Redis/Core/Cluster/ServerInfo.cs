@@ -16,6 +16,10 @@ internal sealed class ServerInfo
     private static readonly string[] Required =
         ["used_memory", "maxmemory", "evicted_keys", "rdb_bgsave_in_progress", "master_repl_offset"];
 
+    private static readonly string[] Flushing = ["flushall", "flushdb", "cluster|flushslot", "sflush"];
+
+    private static readonly string[] CollectionWrites = ["hset", "hmset", "hsetex", "hincrby", "sadd", "zadd", "zincrby"];
+
     private readonly Dictionary<string, string> fields = new(StringComparer.Ordinal);
     private readonly Dictionary<string, CommandCalls> calls = new(StringComparer.Ordinal);
     private readonly List<string> modules = [];
@@ -123,6 +127,18 @@ internal sealed class ServerInfo
 
     public long Keys => Keyspace("keys");
 
+    /// <summary>A hash goes with its last field, and that counts only as the expiry of a field.</summary>
+    public long MostExpiredKeys => Number("expired_keys") + Number("expired_fields") + Number("expired_subkeys");
+
+    /// <summary>Clients have written hashes, sets or sorted sets since its start.</summary>
+    public bool HasCollections => Array.Exists(CollectionWrites, calls.ContainsKey);
+
+    /// <summary>Redis is deleting the keys of moved slots on its main thread.</summary>
+    public bool IsTrimming => Number("cluster_slot_migration_active_trim_running") > 0;
+
+    public ClientState ClientState => new(
+        Number("number_of_cached_scripts"), calls.ContainsKey("evalsha") || calls.ContainsKey("evalsha_ro"), Number("pubsubshard_channels"));
+
     public long KeysOutsideDatabase0 => Keys - Whole(PartOf(this["db0"], "keys"));
 
     /// <summary>The highest database with keys.</summary>
@@ -157,10 +173,11 @@ internal sealed class ServerInfo
     public ServerVitals? VitalsAt(DateTimeOffset at) => Number("loading") > 0 ? null : new(at, Keys, Keyspace("expires"))
     {
         EvictedKeys = Number("evicted_keys"),
-        ExpiredKeys = Number("expired_keys") + Number("rdb_last_load_keys_expired"),
+        ExpiredKeys = MostExpiredKeys + Number("rdb_last_load_keys_expired"),
         Connections = Connections,
         FullSyncs = Number("sync_full"),
-        Flushes = calls.GetValueOrDefault("flushall").Calls + calls.GetValueOrDefault("flushdb").Calls,
+        Flushes = Flushing.Sum(command => calls.GetValueOrDefault(command).Calls),
+        KeysWithExpiringFields = Keyspace("keys_with_volatile_items") + Keyspace("subexpiry"),
         StartedEmpty = this["aof_enabled"] == "0" && this["rdb_last_load_keys_loaded"] == "0" && Number("rdb_last_load_keys_expired") == 0,
         EvictsOnlyExpiring = Evictable == 1 && Number("maxmemory") > 0,
     };

@@ -18,8 +18,10 @@ internal static class WatchRights
     public static string TradeOff(string right) => right switch
     {
         "config|get" => " It reveals passwords. Without it, min-replicas-to-write counts as 1, and moves cannot check primaryauth, "
-            + "TLS replication, I/O threads, databases, lazy freeing or the node timeout.",
+            + "TLS replication, I/O threads, databases, lazy freeing, the node timeout or the settings that clients notice.",
         "slowlog|get" or "commandlog|get" => " It reveals parts of values. Without it, the keys of slow or large commands have no names.",
+        "client|list" => " It reveals clients' names and addresses. Without it, the clients behind load without a key, redirects and "
+            + "leaked connections have no names.",
         _ => "",
     };
 }

@@ -61,6 +61,7 @@ internal static class ClientCounters
             Percentile(0.99), errors / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
             now.ReplicationLag)
         {
+            RedirectsPerSecond = errors is null ? null : Math.Max(0, redirects) / seconds,
             HitRatio = lookups > 0 ? (double)Growth("keyspace_hits") / lookups : null,
         })
         {

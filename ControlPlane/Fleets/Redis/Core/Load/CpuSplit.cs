@@ -24,13 +24,16 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
 
     public double Replication { get; init; }
 
+    /// <summary>The part of the slots' time that is inside scripts, and is divided among them by an estimate.</summary>
+    public double Scripts { get; init; }
+
     /// <summary>Commands with keys that take a millisecond or more on average.</summary>
     public IReadOnlyDictionary<string, double> Slow { get; init; } = new Dictionary<string, double>();
 
     /// <inheritdoc cref="ServerAccount.SlotRanges"/>
     public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
 
-    public CpuInterval Interval => new(Total, Slots.Sum(), Replication, Keyless, Slow) { Ranges = Ranges };
+    public CpuInterval Interval => new(Total, Slots.Sum(), Replication, Keyless, Slow) { Ranges = Ranges, Scripts = Scripts };
 
     /// <param name="price">Of a round trip.</param>
     public static CpuSplit Of(CpuWork work, double price)
@@ -44,7 +47,7 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
         foreach (var own in work.Own)
         {
             var claimed = Math.Min(rest, own.Most - own.Least);
-            keyless[own.Name] = (scale * own.Least) + claimed;
+            keyless[own.Name] = (scale * own.Least) + (price * own.Trips) + claimed;
             rest -= claimed;
         }
 
@@ -52,6 +55,7 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
         var (overhead, all) = (price * work.Trips.Take(count).Sum(), micros.Take(count).Sum());
         return new CpuSplit(work.Total, micros[..count], keyless)
         {
+            Scripts = scale * (1 - work.Scripts.Unplaced) * work.Scripts.Micros,
             Slow = work.Keyed.Where(c => scale * c.Micros >= SlowMicros * c.Calls)
                 .ToDictionary(c => c.Name, c => Math.Min(all, scale * c.Micros)),
             Ranges = work.Doubts.Where(doubt => doubt.Key < count && micros[doubt.Key] > 0).ToDictionary(

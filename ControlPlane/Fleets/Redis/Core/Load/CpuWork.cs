@@ -36,7 +36,10 @@ internal sealed class CpuWork
 
     /// <param name="slots">The growth of each slot's counters; null without slot statistics.</param>
     /// <param name="isExact">The slots' counters were read at both ends of the interval, so the fit may learn from it.</param>
-    public CpuWork(ServerInfo before, ServerInfo after, double seconds, IReadOnlyList<SlotCounters>? slots, RoundTripFit fit, bool isExact)
+    /// <param name="scriptFit">Corrects the division of the scripts' time.</param>
+    public CpuWork(
+        ServerInfo before, ServerInfo after, double seconds, IReadOnlyList<SlotCounters>? slots, RoundTripFit fit, bool isExact,
+        RoundTripFit? scriptFit = null)
     {
         (this.before, this.after, Seconds) = (before, after, seconds);
         Total = 1e6 * (after.CpuSeconds - before.CpuSeconds) ?? 0;
@@ -58,15 +61,17 @@ internal sealed class CpuWork
         var keylessCalls = keyless.Sum(command => command.Calls);
         var received = Growth("total_net_input_bytes") - Growth("total_net_repl_input_bytes");
         var bytes = Math.Max(0, received + Growth("total_net_output_bytes") - Growth("total_net_repl_output_bytes"));
-        var scripts = slots is null ? default : ScriptTime.Unattributed(Keyed, slots, received, keylessCalls);
-        var items = slots is null ? [new Work(default, Keyed.Sum(c => c.Micros), Calls, bytes, Calls)] : OfSlots(slots, scripts.Calls);
+        var scripts = slots is null ? ScriptWork.None : ScriptWork.Of(Keyed, slots, received, keylessCalls);
+        Scripts = scripts = slots is null || scriptFit is null ? scripts : scripts.Fitted(scriptFit, slots, isExact);
+        var items = slots is null ? [new Work(default, Keyed.Sum(c => c.Micros), Calls, bytes, Calls)] : OfSlots(slots, scripts);
         SlotCount = items.Count;
 
         var otherBytes = Math.Max(0, bytes - items.Sum(w => w.Bytes)) / Math.Max(1, keylessCalls);
         items.AddRange(keyless.Select(command => new Work(
             (0, command.Name), command.Micros, command.Calls, otherBytes * command.Calls,
             CommandKinds.IsBatched(command.Name) ? 0 : command.Calls)));
-        items.Add(new Work((0, CommandLoad.Scripts), scripts.Micros, scripts.Calls, 0, scripts.Calls));
+        var unplacedCalls = scripts.Unplaced * scripts.Calls;
+        items.Add(new Work((0, CommandLoad.Scripts), scripts.Unplaced * scripts.Micros, unplacedCalls, 0, unplacedCalls));
 
         // Reads beyond the counted requests are not theirs. Closing a connection is a read too.
         var connections = Growth("total_connections_received") + Growth("rejected_connections");
@@ -76,7 +81,7 @@ internal sealed class CpuWork
         var divided = fit.Divide(reads, items, isExact);
         Trips = [.. items.Select((w, i) => divided[i] + (PerRequest * w.Requests) + (PerByte * w.Bytes)), PerConnection * connections];
         items.Add(new Work((0, CommandLoad.Connections), 0, 0, 0, 0));
-        (Items, Doubts, AllTrips) = (items, fit.Doubts, Trips.Sum());
+        (Items, Doubts, AllTrips) = (items, fit.Doubts, Trips.Sum() + Own.Sum(work => work.Trips));
         Inside = items.Sum(w => w.InsideMicros) + Own.Sum(work => work.Least);
     }
 
@@ -109,6 +114,8 @@ internal sealed class CpuWork
 
     public IReadOnlyList<OwnWork> Own { get; }
 
+    public ScriptWork Scripts { get; }
+
     public IReadOnlyList<CommandCalls> Keyed { get; }
 
     /// <summary>The number of commands with keys.</summary>
@@ -134,30 +141,37 @@ internal sealed class CpuWork
 
     // There is no count of commands per slot, but each counter bounds it: a request has about 32 bytes or more, its reply 4, and it
     // takes a quarter of a microsecond. A script without a shebang counts only bytes out.
-    private List<Work> OfSlots(IReadOnlyList<SlotCounters> slots, long scripts)
+    private List<Work> OfSlots(IReadOnlyList<SlotCounters> slots, ScriptWork scripts)
     {
         double Requests(SlotCounters d)
         {
             if (d.BytesIn == 0)
             {
-                return scripts > 0 ? 0 : d.BytesOut / 8.0;
+                return scripts.Calls > 0 ? 0 : d.BytesOut / 8.0;
             }
 
             return Math.Min(Math.Min(d.BytesIn / 32.0, 4.0 * (d.CpuMicros + 1)), d.BytesOut > 0 ? d.BytesOut / 4.0 : double.MaxValue);
         }
 
         // Each such script calls at least one command, which counts beside it.
-        var factor = Math.Clamp((Calls - (2 * scripts)) / Math.Max(1, slots.Sum(Requests)), 0.25, scripts > 0 ? 1 : 2);
+        var factor = Math.Clamp((Calls - (2 * scripts.Calls)) / Math.Max(1, slots.Sum(Requests)), 0.25, scripts.Calls > 0 ? 1 : 2);
 
         // The fit rests on variations of a per cent, and the delay between a slot's counters and INFO varies by more.
-        var items = new List<Work>(slots.Count + after.Commands.Count());
-        items.AddRange(slots.Select(d => new Work(
-            (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut,
-            d.Stretch * (d.BytesIn > 0 ? d.BytesIn : d.BytesOut))
+        Work WorkOf(SlotCounters d, int index)
         {
-            StallMicros = d.StallMicros,
-            MostReads = d.BytesIn > 0 ? d.Stretch * d.BytesIn / Work.LeastRequestBytes : double.MaxValue,
-        }));
+            var (counted, share) = (factor * Requests(d), scripts.ShareOf(index));
+            var isCounted = d.BytesIn > 0 && share * scripts.Calls <= counted;
+            return new Work(
+                (d.Slot, null), d.CpuMicros + (share * scripts.Micros), counted + (share * scripts.Calls), d.BytesIn + d.BytesOut,
+                d.Stretch * (isCounted ? d.BytesIn : d.BytesOut))
+            {
+                StallMicros = d.StallMicros,
+                MostReads = d.BytesIn > 0 ? (d.Stretch * d.BytesIn / Work.LeastRequestBytes) + (share * scripts.Calls) : double.MaxValue,
+            };
+        }
+
+        var items = new List<Work>(slots.Count + after.Commands.Count());
+        items.AddRange(slots.Select(WorkOf));
         return items;
     }
 }

@@ -38,11 +38,11 @@ internal static class LoadReports
         var (milliseconds, bytesIn, bytesOut) =
             (SlotDeltas.Milliseconds(before, after), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
         var all = cpu.Slots.Sum();
-        var spins = after.Info.Spins;
+        var (spins, hasScripts) = (after.Info.Spins, cpu.Scripts > (1 - MeasuredShare) * all);
         var uses = after.Setup.Stats == SlotStats.Enabled
             ? deltas.Zip(cpu.Slots, (d, micros) => new SlotUse(d, micros, d.BytesIn, d.BytesOut)
             {
-                IsMeasured = !spins && (d.CpuMicros >= MeasuredShare * micros || micros >= MeasuredShare * all),
+                IsMeasured = !spins && (d.CpuMicros >= MeasuredShare * micros || (micros >= MeasuredShare * all && !hasScripts)),
             })
             : deltas.Zip(Shares(deltas, hints.Sample), (d, share) => new SlotUse(d, share * all, share * bytesIn, share * bytesOut));
 

@@ -6,6 +6,12 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <summary>Work that a server does outside its commands. Few counters are times, so each kind has bounds, in microseconds.</summary>
 internal readonly record struct OwnWork(string Name, double Least, double Most)
 {
+    /// <summary>A message to a subscriber is one write to a socket, which is the larger half of a round trip.</summary>
+    private const double TripsPerPush = 0.6;
+
+    /// <summary>What it costs beside that, in round trips.</summary>
+    public double Trips { get; init; }
+
     /// <summary>It comes and goes, and no counter bounds its cost. An interval with it says nothing about the cost of requests.</summary>
     public bool IsPassing => double.IsInfinity(Most);
 
@@ -39,7 +45,7 @@ internal readonly record struct OwnWork(string Name, double Least, double Most)
             Passing(CommandLoad.Fork, Growth("total_forks") > 0 || before.HasFork),
             new(CommandLoad.Eviction, 0, 30 * Growth("evicted_keys")),
             new(CommandLoad.Defrag, defrag, Math.Max(2 * defrag, 2 * defragged)),
-            new(CommandLoad.PubSub, 3 * pushes, 200 * pushes),
+            new(CommandLoad.PubSub, 0, 200 * pushes) { Trips = TripsPerPush * pushes },
             new(CommandLoad.ClusterBus, 2 * messages, 60 * messages),
         ];
         return [.. all.Where(work => work.Most > 0)];

@@ -13,7 +13,7 @@ internal sealed class ServerMeter(double meanSeconds)
     /// <summary>After a restart or a failover, clients take this long to return. Until then no load is usual.</summary>
     private static readonly TimeSpan Reconnecting = TimeSpan.FromSeconds(15);
 
-    private readonly RoundTripFit fit = new();
+    private readonly RoundTripFit fit = new(), scriptFit = new();
     private RequestPrice price = new();
     private NodeSnapshot? last, counted;
     private Interval? pending;
@@ -27,8 +27,6 @@ internal sealed class ServerMeter(double meanSeconds)
     public CpuAccount? Cpu { get; private set; }
 
     public LoadSplit? Split { get; private set; }
-
-    public ScriptShare Scripts { get; private set; }
 
     /// <summary>The last reading of the slots' counters; empty after a gap.</summary>
     public IReadOnlyList<SlotCounters> Counters => counted?.Counters ?? [];
@@ -122,7 +120,8 @@ internal sealed class ServerMeter(double meanSeconds)
         }
 
         var slots = now.Setup.Stats == SlotStats.Enabled ? deltas : null;
-        var work = new CpuWork(from.Info, now.Info, (now.At - from.At).TotalSeconds, slots, fit, isExact: ReferenceEquals(from, start));
+        var work = new CpuWork(
+            from.Info, now.Info, (now.At - from.At).TotalSeconds, slots, fit, isExact: ReferenceEquals(from, start), scriptFit);
         return new Interval(before, new Reading(start, from, deltas, work));
     }
 
@@ -151,7 +150,6 @@ internal sealed class ServerMeter(double meanSeconds)
             .WithBaselines(earlier, seconds, now.At);
         Split = hasCounters ? fit.IsLearning ? LoadSplit.Learning : LoadSplit.Counters
             : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;
-        Scripts = Scripts.After(report.Status.Use.CpuMillicores, cpu.Keyless[CommandLoad.Scripts] / report.BucketMs);
         Busiest = hasCounters ? BusySlot.Of(deltas, reading.Work, cpu) : [];
         sample = hints.Sample;
         return report with { Polled = report.Polled! with { IsResplit = isResplit } };

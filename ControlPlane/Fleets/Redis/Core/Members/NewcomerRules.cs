@@ -15,7 +15,7 @@ internal static class NewcomerRules
     private static readonly Func<PairCase, IEnumerable<Objection?>>[] MoveRules =
     [
         CompatibilityRules.Version, CompatibilityRules.Modules, CompatibilityRules.Functions, CompatibilityRules.AllUsers,
-        CompatibilityRules.Databases, CompatibilityRules.EvictionPolicy,
+        CompatibilityRules.Databases, CompatibilityRules.EvictionPolicy, SettingRules.Alike,
     ];
 
     /// <summary>Why a server may be in use, and must not be touched; null if it is new and empty.</summary>
@@ -36,6 +36,8 @@ internal static class NewcomerRules
         return WhyOtherSettings(name, server.Info, primaries.ConvertAll(primary => primary.Now!.Info))
             ?? (server.Users is null && primaries.Exists(primary => primary.Now!.Users is not null)
                 ? $"{name} refuses ACL LIST, unlike the cluster's primaries. Give its users the same rights." : null)
+            ?? (server.Setup.Settings is null && primaries.Exists(primary => primary.Now!.Setup.Settings is not null)
+                ? $"{name} refuses CONFIG GET, unlike the cluster's primaries. Give its users the same rights." : null)
             ?? pairs.SelectMany(pair => MoveRules.SelectMany(rule => rule(pair)))
                 .FirstOrDefault(objection => objection is not null)?.Reason;
     }

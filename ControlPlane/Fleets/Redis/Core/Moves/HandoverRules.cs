@@ -56,6 +56,11 @@ internal static class HandoverRules
                 ? $"The keys on {source.Name} cannot be counted. {counts.Error}" : $"{source.Name} still holds keys of the slots.");
         }
 
+        if (handover.Source?.Primary is { Now.Info.IsTrimming: true } trimming)
+        {
+            yield return new(trimming, $"{trimming.Name} is still deleting the moved keys.");
+        }
+
         foreach (var replica in handover.Target.Replicas.Where(r => job.Replicas.Contains(r.Id) && !HasCaughtUp(r, job)))
         {
             yield return new(replica, $"The target's replica {replica.Name} has not replicated the move yet.");

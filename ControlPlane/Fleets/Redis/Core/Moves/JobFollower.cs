@@ -110,6 +110,8 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     private Obstacle? Harm(bool hasEnded) => target is null ? null
         : target.Primary.NewestJob(job.Slots) is { RanOutOfMemory: true } failed && (hasEnded || failed.IsLive)
             ? new Obstacle($"{target.Primary.Name}: {failed.Outcome}. Raise its maxmemory, or choose another primary.", IsFinal: true)
+        : target.Primary.NewestJob(job.Slots) is { Denial: { } denial } && hasEnded
+            ? new Obstacle($"{target.Primary.Name} refused the job. {denial.Describe()}", IsFinal: true)
         : MoveChecks.First(new CopyCase(view.Topology, job, target));
 
     private JobStop? WhyStop(ImmutableArray<SlotMove> current, List<(Server Server, EngineJob Job)> listed) =>

@@ -19,6 +19,9 @@ internal static class MoveChecks
         new MoveCheck<ClusterCase>("other-migrations", Waits, "no other tool's migration runs", ClusterRules.NoOtherJob),
 
         new MoveCheck<PairCase>(
+            "start", Refused, "neither primary refuses a trial of the command that starts a job, as some modules make Valkey do",
+            PairRules.Starts),
+        new MoveCheck<PairCase>(
             "link", Refused, "the primaries can sign in to each other: primaryauth, primaryuser, tls-replication", PairRules.Link),
         new MoveCheck<PairCase>(
             "cancel", Refused, "ACL DRYRUN does not deny the right to cancel the job. Without DRYRUN, it is reported as not checked",
@@ -45,6 +48,12 @@ internal static class MoveChecks
         new MoveCheck<PairCase>("databases", Refused, "the target has every database that the source uses", CompatibilityRules.Databases),
         new MoveCheck<PairCase>(
             "eviction-policy", Refused, "keys that the source never evicts do not become evictable", CompatibilityRules.EvictionPolicy),
+        new MoveCheck<PairCase>(
+            "settings", Refused, "the target serves clients as the source does. Without CONFIG GET, it is reported as not checked",
+            SettingRules.Alike)
+        {
+            Caveat = server => server.Now is { Setup.Settings: null } ? $"{server.Name} does not allow CONFIG GET." : null,
+        },
         new MoveCheck<PairCase>(
             "redundancy", NeedsOverride, "the target has as many replicas as the source, and an AOF if the source has one",
             PairRules.Redundancy),
@@ -116,6 +125,14 @@ internal static class MoveChecks
     /// <summary>Why ShardConsole does not move slots in this cluster; null if it does.</summary>
     public static string? AdviceOnly(ClusterView view, MovePolicy policy)
     {
+        var sources = view.Shards.Select(shard => shard.Primary).Where(primary => primary.Line.Slots.Count > 0);
+        var reasons = sources.Select(primary => WhyNoSource(primary, view, policy)).ToList();
+        return WhyNeverMoved(view, policy) ?? (reasons.Contains(null) ? null : reasons.FirstOrDefault());
+    }
+
+    /// <summary>The same, leaving out faults in the servers' setup.</summary>
+    public static string? WhyNeverMoved(ClusterView view, MovePolicy policy)
+    {
         if (policy.HasOwner)
         {
             return "The cluster's owner places the slots. ShardConsole only asks it for resizes.";
@@ -141,6 +158,13 @@ internal static class MoveChecks
         return primaries.Find(p => p.Latest!.Setup.DeniedJobList is not null) is { } denied
             ? Diagnosis.Describe(denied, Diagnosis.Right(denied, policy.User, denied.Latest!.Setup.DeniedJobList!, FindingLevel.Moves))
             : null;
+    }
+
+    /// <summary>Why a primary could give no slot to any other; null if nothing is known against it, or it has none.</summary>
+    public static string? WhyNoSource(Server primary, ClusterView view, MovePolicy policy)
+    {
+        var finding = Diagnosis.Start(primary, policy.User) ?? Diagnosis.Link(primary, view.Topology);
+        return finding is null || primary.Line.Slots.Count == 0 ? null : Diagnosis.Describe(primary, finding);
     }
 
     private static IEnumerable<Objection?> LastSlots(SlotsCase slots) =>

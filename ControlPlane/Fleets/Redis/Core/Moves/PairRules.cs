@@ -11,6 +11,14 @@ internal static class PairRules
         (pair.To.Now!.Setup.Dialect == MigrationDialect.Import ? [pair.From, pair.To] : new[] { pair.From })
         .Select(server => Objection.Of(server, Diagnosis.Link(server, pair.Topology)));
 
+    // A module that has not opted in refuses a job at either end.
+    public static IEnumerable<Objection?> Starts(PairCase pair) =>
+    [
+        Objection.Of(pair.From, Diagnosis.Start(pair.From, pair.Policy.User)),
+        pair.To.Now!.Setup is { Dialect: MigrationDialect.Import } or { Readiness.Refusal: not null }
+            ? Objection.Of(pair.To, Diagnosis.Start(pair.To, pair.Policy.User)) : null,
+    ];
+
     // On Redis, the right to start a job includes cancelling it.
     public static IEnumerable<Objection?> MayCancel(PairCase pair) =>
     [

@@ -132,7 +132,7 @@ internal sealed record SlotJob(
 /// <summary>A server's counters of the keys that it has removed by itself.</summary>
 internal sealed record KeyRemovals(string RunId, long Expired, long Evicted)
 {
-    public static KeyRemovals Of(ServerInfo info) => new(info["run_id"], info.Number("expired_keys"), info.Number("evicted_keys"));
+    public static KeyRemovals Of(ServerInfo info) => new(info["run_id"], info.MostExpiredKeys, info.Number("evicted_keys"));
 
     public long RemovedSince(Server? server) => Since(server, now => now.Expired + now.Evicted - Expired - Evicted);
 

@@ -5,7 +5,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 /// <summary>
 /// What a move costs one source. After the handover Valkey deletes the job's keys in one step, and its replicas repeat that in less time.
-/// Redis deletes them in the background.
+/// Redis deletes them in the background, or in slices on its main thread while a client uses CLIENT TRACKING.
 /// </summary>
 internal sealed record StallRates(string Server, double ForkMs, double MsPerKey, double MsPerByte, double NodeTimeoutMs)
 {
@@ -14,6 +14,12 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
 
     /// <summary>Freeing the elements of collections, if lazyfree-lazy-server-del is off.</summary>
     private const double FreeMsPerByte = 3e-6;
+
+    /// <summary>A collection of up to 64 elements is freed at once in any case. It takes at most about this many bytes.</summary>
+    private const double SmallCollectionBytes = 8192, SmallFreeMsPerByte = 1e-6;
+
+    /// <summary>Redis aims at 25 ms for each slice, and clients have waited for this long.</summary>
+    private const double TrimSliceMs = 40;
 
     /// <summary>A fork copies the page tables of the resident memory.</summary>
     private const double ForkMsPerByte = 12e-9;
@@ -30,6 +36,12 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
     /// <summary>A busy host adds this to a job of any size. Charged to the keys, it would make each job smaller than the last.</summary>
     private const double HostNoiseMs = 120;
 
+    /// <summary>The longest single step of the deletion.</summary>
+    public double MostDeleteMs { get; init; } = double.PositiveInfinity;
+
+    /// <summary>What each byte of a small collection adds.</summary>
+    public double MsPerSmallByte { get; init; }
+
     /// <param name="source">It has answered at least one poll.</param>
     public static StallRates Of(Server source, ClusterView view, ClusterRecord record)
     {
@@ -39,11 +51,15 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
         var timeout = view.Servers.Min(server => server.Latest?.Setup.NodeTimeoutMs) ?? AssumedNodeTimeoutMs;
         if (setup.Dialect != MigrationDialect.Export)
         {
-            return new StallRates(source.Name, fork, 0, 0, timeout);
+            var perKey = info.Number("tracking_clients") > 0 ? UsualMsPerKey : 0;
+            return new StallRates(source.Name, fork, perKey, 0, timeout) { MostDeleteMs = TrimSliceMs };
         }
 
         var factor = record.DeletionFactors.GetValueOrDefault(source.Id, 1);
-        return new StallRates(source.Name, fork, factor * UsualMsPerKey, setup.FreesLazily ? 0 : factor * FreeMsPerByte, timeout);
+        return new StallRates(source.Name, fork, factor * UsualMsPerKey, setup.FreesLazily ? 0 : factor * FreeMsPerByte, timeout)
+        {
+            MsPerSmallByte = setup.FreesLazily && info.HasCollections ? factor * SmallFreeMsPerByte : 0,
+        };
     }
 
     /// <summary>A server's deletion time relative to the usual one, after a job. It rises quickly and falls slowly.</summary>
@@ -59,5 +75,9 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
         return Math.Clamp(factor * Math.Pow(ratio, ratio > 1 ? 0.5 : 0.25), 0.6, MoveStall.SlowHost);
     }
 
-    public MoveStall For(long keys, long bytes) => new(Server, keys, ForkMs, (keys * MsPerKey) + (bytes * MsPerByte), NodeTimeoutMs);
+    public MoveStall For(long keys, long bytes)
+    {
+        var deleteMs = (keys * MsPerKey) + (bytes * MsPerByte) + (Math.Min(bytes, keys * SmallCollectionBytes) * MsPerSmallByte);
+        return new(Server, keys, ForkMs, Math.Min(deleteMs, MostDeleteMs), NodeTimeoutMs);
+    }
 }

@@ -13,8 +13,9 @@ public sealed class LikelihoodTests
     [Theory]
     [InlineData(600, 0.05, false, false)]
     [InlineData(650, 0.10, false, true)]
-    [InlineData(760, 0.10, false, true)]
-    [InlineData(790, 0.10, true, false)]
+    [InlineData(715, 0.10, false, true)]
+    [InlineData(740, 0.10, true, false)]
+    [InlineData(712, 0.05, true, false)]
     [InlineData(900, 0.24, false, true)]
     [InlineData(950, 0.24, true, false)]
     public void An_overload_is_predicted_once_it_exceeds_the_limit_by_its_error(double peak, double spread, bool isPredicted, bool isRisk)

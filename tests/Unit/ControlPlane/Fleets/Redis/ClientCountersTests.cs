@@ -37,7 +37,8 @@ public sealed class ClientCountersTests
 
     [Fact]
     public void Redirects_and_monitoring_count_neither_as_commands_nor_as_errors() => Assert.Equal(
-        new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300), ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
+        new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300) { RedirectsPerSecond = 6 },
+        ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
 
     [Fact]
     public void The_writes_that_a_replica_applies_are_no_commands_of_clients()

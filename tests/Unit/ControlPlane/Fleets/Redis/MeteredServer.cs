@@ -51,6 +51,13 @@ internal sealed class MeteredServer
         return Add("total_commands_processed", calls, micros + calls).Add("total_net_input_bytes", requestBytes * calls);
     }
 
+    /// <summary>The replies to commands inside a script.</summary>
+    public MeteredServer Reply(int slot, long bytes)
+    {
+        slots[slot] = slots[slot] with { BytesOut = slots[slot].BytesOut + bytes };
+        return this;
+    }
+
     public MeteredServer Get(int slot, long calls, int depth = 1) => Run("get", calls, calls, slot).Trips(calls / depth);
 
     public LoadReport? Poll(params PriceQuote[] peers)

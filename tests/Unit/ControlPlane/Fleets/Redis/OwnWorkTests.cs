@@ -7,10 +7,11 @@ public sealed class OwnWorkTests
 {
     [Theory]
     [InlineData("active_defrag_running:10 total_active_defrag_time:5000 active_defrag_misses:900000", CommandLoad.Defrag, 450_000)]
-    [InlineData("pubsub_channels:1 total_reads_processed:1000 total_writes_processed:61000", CommandLoad.PubSub, 180_000)]
+    [InlineData("pubsub_channels:1 total_reads_processed:1000 total_writes_processed:61000", CommandLoad.PubSub, 720_000)]
     [InlineData("total_reads_processed:1000 total_writes_processed:61000", CommandLoad.PubSub, 0)]
     public void Work_that_the_counters_show_is_kept_from_the_slots(string fields, string name, double micros) => Assert.Equal(
-        micros, OwnWork.Between(new(""), new(fields.Replace(' ', '\n'))).Where(work => work.Name == name).Sum(work => work.Least), 1.0);
+        micros,
+        OwnWork.Between(new(""), new(fields.Replace(' ', '\n'))).Where(work => work.Name == name).Sum(w => w.Least + (20 * w.Trips)), 1.0);
 
     [Fact]
     public void The_cursor_of_a_cluster_scan_is_no_key() => Assert.Equal(-1, CommandKinds.KeyPosition(["CLUSTERSCAN", "0-{06S}-0"]));

@@ -58,10 +58,24 @@ public sealed class ServerMeterTests
     {
         var server = Steady(new MeteredServer(), 1);
 
-        var report = server.Get(1, 5000).Run("evalsha", 7500, 60_000, requestBytes: 100).Trips(7500).Run("set", 7500, 7500, null, 0).Poll();
+        var report = server.Get(1, 5000).Run("evalsha", 7500, 60_000, requestBytes: 100).Trips(7500).Run("set", 7500, 7500, null, 0)
+            .Reply(slot: 2, 5 * 7500).Poll();
 
-        Assert.Equal(Reader, Millicores(report), 2.0);
-        Assert.InRange(server.Meter.Cpu!.Keyless[CommandLoad.Scripts], 42, 48);
+        Assert.Equal(Reader, report!.Polled!.Slots[1].Millicores, 2.0);
+        Assert.InRange(report.Polled.Slots[2].Millicores, 42, 48);
+        Assert.False(report.Polled.Slots[2].LoadMeasured);
+    }
+
+    [Fact]
+    public void Messages_to_subscribers_do_not_make_the_slots_dearer()
+    {
+        var server = Steady(new MeteredServer().Add("pubsub_channels", 1), 1);
+        for (var poll = 0; poll < 10; poll++)
+        {
+            var report = server.Get(1, 5000).Add("total_writes_processed", 5000 + 15_000, 15_000 * 12).Poll();
+
+            Assert.Equal(Reader, Millicores(report), 2.0);
+        }
     }
 
     [Fact]

@@ -61,6 +61,7 @@ public sealed class ScenarioTests
         Assert.Contains(kind, held);
 
         scene.Cure();
+        await scene.World.Settings.HoldPoliciesAsync([], default);
         await scene.World.SetAsync(values => values with { Constraints = [] });
         for (var poll = 0; poll < MostPolls && held.Count > 0; poll++)
         {

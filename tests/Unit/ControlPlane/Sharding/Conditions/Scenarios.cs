@@ -108,6 +108,8 @@ internal static class Scenarios
         {
             ["7c1e94d0"] = new(PromiseVerdict.Missed) { Nodes = [new(Reports.N1, "n1", 0.6, 0.9, 1, PromiseMiss.NotRelieved)] },
         }),
+        ["clients-hurt"] = s => s.World.Settings.HoldPoliciesAsync(
+            [new("7c1e94d0", new(ClientTroubleKind.Redirects, "n1", 40, 0, s.World.Real.GetUtcNow()))], default),
         ["plan-waiting"] = Does(s => s.Findings.Plans = [OrdinaryCache.PlanFor(Reports.N1, PlanState.Proposed)]),
         ["plan-blocked"] = Does(s => s.Findings.Plans = [Blocked(OrdinaryCache.PlanFor(Reports.N1, PlanState.Running))]),
         ["plan-failed"] = FailPlanAsync,

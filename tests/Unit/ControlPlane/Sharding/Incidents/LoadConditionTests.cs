@@ -97,7 +97,7 @@ public sealed class LoadConditionTests
         var plan = ForCpu with { State = PlanState.Proposed, StartAt = ClusterCase.Now.AddMinutes(minutes) };
         var settings = new SettingsValues { AutoApply = true, Policies = [new("small", isEnabled, MaxMoves: 1, MaxBytes: 500, 0, 0)] };
 
-        Assert.Equal(expected, PlanConditions.IsLeftToPolicy(plan, settings, ClusterCase.Now));
+        Assert.Equal(expected, PolicyOutlook.IsLeftToPolicy(plan, settings, ClusterCase.Now));
     }
 
     private static List<Condition> Find(ClusterCase cluster, params StoredPlan[] plans) =>

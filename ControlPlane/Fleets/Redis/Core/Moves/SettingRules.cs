@@ -1,0 +1,19 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+/// <summary>The rule of <see cref="MoveChecks"/> for <see cref="ClientSettings"/>.</summary>
+internal static class SettingRules
+{
+    public static IEnumerable<Objection?> Alike(PairCase pair)
+    {
+        if ((pair.From.Now!.Setup.Settings, pair.To.Now!.Setup.Settings) is not ({ } source, { } target))
+        {
+            return [];
+        }
+
+        return source.LostOn(target).Select(lost => new Objection(
+            pair.To, $"{pair.To.Name} has {lost.Name} \"{lost.Target}\", and {pair.From.Name} has \"{lost.Source}\". "
+            + $"After a move, {lost.Effect}. Give both the same."));
+    }
+}
