@@ -14,6 +14,9 @@ internal sealed class OverloadRun(Engine engine, string kind) : IDisposable
 
     private const double Utilisation = 0.85, ComfortZone = 0.7;
 
+    /// <summary>All primaries have to be within their comfort zones for this many windows in a row.</summary>
+    private const int CalmWindows = 2;
+
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10), Allowed = TimeSpan.FromMinutes(3);
     private static readonly TimeProvider Time = TimeProvider.System;
 
@@ -41,14 +44,15 @@ internal sealed class OverloadRun(Engine engine, string kind) : IDisposable
         var named = await FirstCauseAsync(console, cluster.Ports[0]);
 
         await Checkout.Own.ApplyPolicyAsync(console);
-        var (began, isRelieved) = (Time.GetTimestamp(), false);
-        while (!isRelieved && Time.GetElapsedTime(began) < Allowed - Window)
+        var (began, calmWindows, after) = (Time.GetTimestamp(), 0, Array.Empty<double>());
+        while (calmWindows < CalmWindows && Time.GetElapsedTime(began) < Allowed - Window)
         {
-            isRelieved = await MillicoresAsync(primary) < ComfortZone * capacity && await HasMovedAsync(console);
+            var hasMoved = await HasMovedAsync(console);
+            after = await Task.WhenAll(cluster.Servers.Select(MillicoresAsync));
+            calmWindows = hasMoved && after.Max() < ComfortZone * capacity ? calmWindows + 1 : 0;
         }
 
-        var seconds = Time.GetElapsedTime(began).TotalSeconds;
-        var after = await Task.WhenAll(cluster.Servers.Select(MillicoresAsync));
+        var (isRelieved, seconds) = (calmWindows == CalmWindows, (Time.GetElapsedTime(began) - (CalmWindows * Window)).TotalSeconds);
         await File.WriteAllTextAsync(stopFile, "");
         await load.WaitForExitAsync().WaitAsync(Allowed);
         var isNamed = Array.Exists(names, name => named.Contains(name, StringComparison.Ordinal));

@@ -56,9 +56,9 @@ public sealed class ReadinessTests
     {
         await using var scene = await Scene.StartAsync(engine, prepare: c => c.A.RunAsync("CONFIG SET notify-keyspace-events Ex"));
 
-        var refusal = await scene.Steering.TryMoveAsync(0, scene.Steering.ShardOf(scene.Cluster.B));
+        var refusal = await scene.Steering.AbortedAsync(await scene.Steering.MoveAsync(0, scene.Cluster.B));
 
-        Assert.Contains("subscribers would miss keyspace notifications", refusal.Detail, StringComparison.Ordinal);
+        Assert.Contains("subscribers would miss keyspace notifications", refusal, StringComparison.Ordinal);
     }
 
     [Theory]
