@@ -12,7 +12,7 @@ internal enum FindingKind
     [JsonStringEnumMemberName("overload")]
     Overload,
 
-    /// <summary>A node uses all of its CPU. The values are its estimated demand.</summary>
+    /// <summary>A node uses 95 % or more of its CPU. The values are its estimated demand.</summary>
     [JsonStringEnumMemberName("saturation")]
     Saturation,
 

@@ -94,8 +94,7 @@ public sealed class AccessTests
             o.Password = "pw-1");
         var (steering, cluster) = (scene.Steering, scene.Cluster);
         Assert.Contains("Slot statistics are off", steering.State.LoadEstimated, StringComparison.Ordinal);
-        Assert.Contains(
-            "primaryauth is not set", await steering.AbortedAsync(await steering.MoveAsync(0, cluster.B)), StringComparison.Ordinal);
+        Assert.Contains("primaryauth is not set", steering.State.AdviceOnly, StringComparison.Ordinal);
 
         foreach (var words in (await FindingsAsync(steering)).Select(f =>
             f.Fix!.Replace("PASSWORD", "pw-1", StringComparison.Ordinal).Split(' ')))
@@ -105,7 +104,7 @@ public sealed class AccessTests
         }
 
         Assert.Empty(await FindingsAsync(steering));
-        await steering.UntilAsync("load is measured", state => state.LoadEstimated is null);
+        await steering.UntilAsync("load is measured, and plans can run", state => state is { LoadEstimated: null, BlockedSource: null });
         await steering.DoneAsync(await steering.MoveAsync(0, cluster.B));
     }
 
@@ -156,6 +155,7 @@ public sealed class AccessTests
             3, (await FindingsAsync(steering)).Count(f => f.Fix!.EndsWith("CONFIG SET tls-replication yes", StringComparison.Ordinal)));
 
         await cluster.RunOnAllAsync("CONFIG SET tls-replication yes");
+        await steering.UntilAsync("plans can run", state => state.BlockedSource is null);
         await steering.DoneAsync(await steering.MoveAsync(0, cluster.B));
         await cluster.AssertKeysAsync();
         folder.Delete(recursive: true);

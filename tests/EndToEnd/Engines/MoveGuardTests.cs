@@ -169,8 +169,8 @@ public sealed class MoveGuardTests
         await using var scene = await Scene.StartAsync(engine);
         var cluster = scene.Cluster;
 
-        // Valkey's target refuses the writes; Redis's target cannot reach the source.
-        await (engine == Engine.Valkey ? cluster.B.RunAsync("ACL SETUSER default -@write")
+        // Valkey's target refuses the writes, and hides why; Redis's target cannot reach the source.
+        await (engine == Engine.Valkey ? cluster.B.RunAsync("ACL SETUSER default -@write -acl|log")
             : cluster.A.RunAsync($"CONFIG SET cluster-announce-port {FreePorts.Take(1)[0]}"));
         await Eventually.TrueAsync("the target knows the source's port", async () =>
             (await cluster.B.NodesAsync()).Any(n => n.Port == cluster.A.Port) == (engine == Engine.Valkey));

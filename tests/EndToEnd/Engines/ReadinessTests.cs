@@ -61,6 +61,42 @@ public sealed class ReadinessTests
         Assert.Contains("subscribers would miss keyspace notifications", refusal, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_move_from_Redis_with_client_tracking_is_done_only_when_its_keys_are_deleted()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Redis8, prepare: cluster => cluster.FillAsync([3], 4000));
+        using var tracking = await scene.Cluster.A.ConnectAsync();
+        await tracking.ExecuteAsync("CLIENT", "TRACKING", "ON");
+        await scene.Cluster.A.RunAsync("DEBUG ASM-TRIM-METHOD default 1000");
+
+        var move = await scene.Steering.MoveAsync(0, scene.Cluster.B);
+
+        await scene.Steering.WaitsAsync(move, "still deleting");
+        await scene.Cluster.A.RunAsync("DEBUG ASM-TRIM-METHOD default 0");
+        await scene.Steering.DoneAsync(move);
+        Assert.Equal(0, (await scene.Cluster.A.InfoAsync()).Keys);
+    }
+
+    [Fact]
+    public async Task A_move_is_followed_on_a_server_with_a_long_list_of_ended_jobs()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: async cluster =>
+        {
+            // A target that is stalled lets no job succeed before it is cancelled.
+            cluster.C.Stall();
+            for (var job = 0; job < 120; job++)
+            {
+                await cluster.A.RunAsync($"CLUSTER MIGRATESLOTS SLOTSRANGE 500 500 NODE {cluster.C.Id}");
+                await cluster.A.RunAsync("CLUSTER CANCELSLOTMIGRATIONS");
+            }
+
+            cluster.C.Resume();
+        });
+
+        await scene.Steering.DoneAsync(await scene.Steering.MoveAsync(0, scene.Cluster.B));
+        await scene.AssertOwnerAsync(scene.Cluster.B);
+    }
+
     [Theory]
     [InlineData(Engine.Valkey)]
     [InlineData(Engine.Redis8)]

@@ -20,7 +20,7 @@ internal sealed class ClientSettings
         new("client-output-buffer-limit", HasBuffers, "large replies would close their connections"),
         new("timeout", IsAsHigh, "idle connections would be closed sooner"),
         new("busy-reply-threshold", IsAsHigh, "long scripts would cause BUSY errors sooner"),
-        new("min-replicas-to-write", IsEqual, "writes would need another number of replicas"),
+        new("min-replicas-to-write", NeedsAsMany, "writes would be accepted with fewer replicas"),
         new("cluster-require-full-coverage", IsOr("no"), "the failure of another shard would stop these slots"),
         new("cluster-allow-reads-when-down", IsOr("yes"), "reads would fail while the cluster is down"),
         new("cluster-allow-pubsubshard-when-down", IsOr("yes"), "sharded channels would fail while the cluster is down"),
@@ -59,6 +59,8 @@ internal sealed class ClientSettings
     private static Func<string, string, bool> IsOr(string lenient) => (_, target) => target == lenient;
 
     private static bool IsAsHigh(string source, string target) => Limit(target) >= Limit(source);
+
+    private static bool NeedsAsMany(string source, string target) => source == "0" || (target != "0" && IsAsHigh(source, target));
 
     // Zero turns a limit off.
     private static double Limit(string text) =>

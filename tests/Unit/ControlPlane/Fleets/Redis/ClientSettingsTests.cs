@@ -19,6 +19,8 @@ public sealed class ClientSettingsTests
     [InlineData("cluster-require-full-coverage", "yes", "no", false)]
     [InlineData("appendfsync", "always", "everysec", true)]
     [InlineData("appendfsync", "everysec", "always", false)]
+    [InlineData("min-replicas-to-write", "1", "0", true)]
+    [InlineData("min-replicas-to-write", "0", "1", false)]
     [InlineData("hz", "10", "100", false)]
     public void A_target_may_differ_only_in_the_clients_favour(string name, string source, string target, bool isLost)
     {

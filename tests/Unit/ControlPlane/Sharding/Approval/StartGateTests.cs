@@ -72,6 +72,18 @@ public sealed class StartGateTests
     }
 
     [Fact]
+    public void Clients_in_trouble_stop_policies_but_no_person()
+    {
+        var held = InForce with { Holds = [new("7c1e94d0", new(ClientTroubleKind.Redirects, "n1", 40, 0, Noon))] };
+        var facts = PolicyFacts.Of(PlanWorld.Of("one", 2), bytes: 1, confidence: 1, gainMinutes: 30);
+
+        Assert.Equal((PlanWaitKind.ClientTrouble, null), WaitOf(new(cluster, held, Noon, MandateOf(ByPolicy, PlanState.Running))));
+        Assert.IsType<GateVerdict.Open>(new StartGate(cluster, held, Noon, MandateOf(ByAnn, PlanState.Running)).ForPlan);
+        Assert.True(AutoApply.Decide(settings, facts, Noon).Approves);
+        Assert.False(AutoApply.Decide(settings, facts with { Hold = held.FirstHold }, Noon).Approves);
+    }
+
+    [Fact]
     public void A_policy_starts_moves_only_in_its_own_window()
     {
         settings = settings with

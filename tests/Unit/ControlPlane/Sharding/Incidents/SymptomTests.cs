@@ -49,6 +49,20 @@ public sealed class SymptomTests
         Assert.Equal(cause, found.SingleOrDefault()?.Cause.Split('.')[0]);
     }
 
+    [Fact]
+    public void An_earlier_minute_of_errors_does_not_shorten_a_later_rise()
+    {
+        var conditions = new ClientConditions();
+        bool HasRisen(int minute)
+        {
+            ClientSample At(int then) => new(
+                TestClock.Start.AddMinutes(then - 1), TestClock.Start.AddMinutes(then), new(100, null, null, null, then is 10 or >= 280 ? 40 : 0));
+            return conditions.Observe(state.Nodes[0], [.. Enumerable.Range(minute - 59, 60).Select(At)], At(minute).To).Any();
+        }
+
+        Assert.Equal([10, .. Enumerable.Range(280, 200)], Enumerable.Range(0, 480).Where(HasRisen));
+    }
+
     [Theory]
     [InlineData(100, 45)]
     [InlineData(10, 360)]
