@@ -24,6 +24,9 @@ internal sealed record ClientTrouble(ClientTroubleKind Kind, string Node, double
     /// <summary>The most frequent error code; null if it is unknown, and for redirects.</summary>
     public string? Code { get; init; }
 
+    /// <summary>The client that gets most of the redirects; null if it is unknown, and for errors.</summary>
+    public NamedClient? Client { get; init; }
+
     /// <summary>When it ended or was acknowledged; otherwise null.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 

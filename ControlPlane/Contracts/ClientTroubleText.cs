@@ -24,7 +24,8 @@ internal static class ClientTroubleText
     private static string Remedy(ClientTrouble trouble) => trouble switch
     {
         { Kind: ClientTroubleKind.Redirects } =>
-            "A client keeps asking the former owner, and its requests may fail. Restart that client, or revert the plan.",
+            $"A client keeps asking the former owner{(trouble.Client is { } client ? $": {client.Describe()}" : "")}. "
+            + "Its requests may fail. Restart it, or revert the plan.",
         { Code: "NOSCRIPT" } => "Load the clients' scripts on that server with SCRIPT LOAD, or revert the plan.",
         _ => "Read the clients' logs, or revert the plan.",
     };

@@ -68,7 +68,7 @@ internal sealed class PlanCommands
         verb.Add("unpin", "Removes the pin of a manual plan.", run => PostAsync(run, "unpin")).With(id.Argument);
         verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync)
             .With(id.Argument, requiredReason);
-        verb.Add("acknowledge", "Acknowledges that a plan missed its promise or hurt clients, so that policies act again.", AcknowledgeAsync)
+        verb.Add("acknowledge", "Acknowledges a missed promise or affected clients, so that policies act again.", AcknowledgeAsync)
             .With(id.Argument, requiredReason);
         return verb.Runs(run => ListAsync(run, null, DefaultRows));
     }

@@ -187,8 +187,8 @@ internal static class ConditionTable
         scope: ConditionScope.Comfort);
 
     public static readonly ConditionRule PlanWaiting = Row("plan-waiting", CauseGroup.Load, ClientHarm.None,
-        holdSeconds: 60, "a plan waits for a person, unless it has low priority or only guards against risks or past overloads; or an approved one "
-            + "is too late for its overload, or is only advice. It is listed at once",
+        holdSeconds: 60, "a plan waits for a person, unless it has low priority or only guards against risks or past overloads; or "
+            + "an approved one is too late for its overload, or is only advice. It is listed at once",
         "Review the plan.", item: "plan");
 
     public static readonly ConditionRule MovesPaused = Row("moves-paused", CauseGroup.Other, ClientHarm.None,

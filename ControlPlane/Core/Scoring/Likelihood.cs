@@ -6,6 +6,9 @@ internal static class Likelihood
     /// <summary>A larger relative error is that of nearly idle hours, and says nothing about a peak.</summary>
     private const double MostUsualError = 0.25;
 
+    /// <summary>From this relative error on, a load is bursty rather than steady.</summary>
+    private const double BurstyError = 0.15;
+
     /// <summary>
     /// The first step in which the load exceeds the limit by its standard error, which is a chance of five in six; otherwise -1.
     /// A steady load needs only a part of its small error, since it stays near its peak until noise takes it over the limit.
@@ -24,7 +27,7 @@ internal static class Likelihood
         var all = Enumerable.Range(0, sum.Means.Length);
         var usualError = Math.Min(MostUsualError, all.Sum(sum.ObservedSd) / all.Sum(sum.Mean));
         double Error(int step) => sum.Sd(step) > 0 ? Math.Max(sum.Sd(step), usualError * sum.Mean(step)) : 0;
-        double Margin(int step) => Error(step) * Math.Min(1, Error(step) / (MostUsualError * sum.Mean(step)));
+        double Margin(int step) => Error(step) * Math.Min(1, Math.Pow(Error(step) / (BurstyError * sum.Mean(step)), 2));
         return steps.FirstOrDefault(step => sum.Mean(step) - Margin(step) > limit, -1);
     }
 

@@ -65,7 +65,7 @@ internal sealed partial class LoadPoller(
         await finder.TurnAsync(view, Busiest, cancellation);
         if (!isJobDue)
         {
-            await clientLists.ReadAsync(view, server => ClientQuestions.Of(server, meters.GetValueOrDefault(server.Id)?.Cpu, CpuOf(server)));
+            await clientLists.ReadAsync(view, one => ClientQuestions.Of(one, meters.GetValueOrDefault(one.Id)?.Cpu, CpuOf(one)));
         }
 
         var stored = groups.Stored();

@@ -72,7 +72,7 @@ internal sealed partial class ConditionReader(
             .. configuration.Alerts.Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
             .. IntegrityConditions.Of(state),
             .. PlanConditions.OfPromises(promises.Missed),
-            .. PlanConditions.OfHolds(holds).Select(WithContext),
+            .. PlanConditions.OfHolds(holds),
             .. periodic.Where(condition => condition.Rule != ConditionTable.ErrorsRose || !holds.Any(hold => Explains(hold, condition))),
         ];
     }

@@ -10,7 +10,7 @@ using ShardConsole.ControlPlane.Sharding.Rollout.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Rollout;
 
-/// <summary>Drives <see cref="ClientAftermath"/>, stores its verdicts with the plans, and suspends policies. One caller at a time.</summary>
+/// <summary>Drives <see cref="ClientAftermath"/>, stores its verdicts, and suspends policies. One caller at a time.</summary>
 internal sealed class ClientTroubleMonitor(
     PlanStore plans, IFleet fleet, ClientHistory history, SettingsStore settings, ModelClock clock, TimeProvider realTime)
 {
@@ -61,7 +61,14 @@ internal sealed class ClientTroubleMonitor(
 
         var movedAt = RealOf(moved.Where(other => ShareServer(plan, other)).Max(MovedAt));
         var found = ClientAftermath.Find(ServersOf(plan), movedAt, now, modelNow);
-        return holds.Exists(hold => (hold.Trouble.Kind, hold.Trouble.Node) == (found?.Kind, found?.Node)) ? null : found;
+        if (found is null || holds.Exists(hold => (hold.Trouble.Kind, hold.Trouble.Node) == (found.Kind, found.Node)))
+        {
+            return null;
+        }
+
+        var account = fleet.State.Nodes.FirstOrDefault(node => node.Member.Name == found.Node)?.Account;
+        var redirected = account?.ClientsOf(CommandLoad.Redirects);
+        return found.Kind == ClientTroubleKind.Redirects && redirected is [var client, ..] ? found with { Client = client } : found;
     }
 
     private List<WatchedServer> ServersOf(StoredPlan plan) =>
@@ -74,6 +81,7 @@ internal sealed class ClientTroubleMonitor(
     // An acknowledgement that came in between stands.
     private Task SaveAsync(StoredPlan plan, ClientTrouble trouble, CancellationToken cancellation) => plans.UpdateFindingsAsync(
         plan.Id, found => found.ClientTrouble is { HoldsPolicies: false } ? found : found with { ClientTrouble = trouble },
-        new AuditEntry(StoredPlan.RolloutActor, trouble.HoldsPolicies ? "clients-hurt" : "clients-recovered", plan.Id, trouble.Summary, plan.Id),
+        new AuditEntry(
+            StoredPlan.RolloutActor, trouble.HoldsPolicies ? "clients-hurt" : "clients-recovered", plan.Id, trouble.Summary, plan.Id),
         cancellation);
 }

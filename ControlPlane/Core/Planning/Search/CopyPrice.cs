@@ -60,7 +60,8 @@ internal sealed class CopyPrice
         var copying = model.Input.Scarcity * Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
         foreach (var move in moves)
         {
-            copying += (HandoverSeconds + (perByte * segmentBytes[move.Item])) * (HarmAt(placement, move.From) + HarmAt(placement, move.To));
+            var seconds = HandoverSeconds + (perByte * segmentBytes[move.Item]);
+            copying += seconds * (HarmAt(placement, move.From) + HarmAt(placement, move.To));
         }
 
         var perTransfer = PerTransfer * (model.Input.BalancesLeaders ? options.MinReliefPerSteering / UsualBalancingRelief : 1);

@@ -92,7 +92,8 @@ internal static class FleetStates
                     + Diagnosis.Describe(p, why) : null)
                 .FirstOrDefault(reason => reason is not null),
             Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy)],
-            BlockedSource = view.Shards.Select(shard => MoveChecks.WhyNoSource(shard.Primary, view, policy)).OfType<string>().FirstOrDefault(),
+            BlockedSource = view.Shards.Select(shard => MoveChecks.WhyNoSource(shard.Primary, view, policy))
+                .FirstOrDefault(reason => reason is not null),
             HotKeys = readings.HotKeys,
             Stalls = costs.Stalls(),
             RefusedTargets = costs.RefusedTargets(),

@@ -13,7 +13,8 @@ internal static class ClientWarnings
             .DistinctBy(pair => (pair.From?.Id, pair.To?.Id)).ToList();
         if (plan.Resize is { } resize && resize.To > resize.From)
         {
-            pairs.AddRange(state.Nodes.Where(node => node.Replicas.Any(FleetNode.Leads)).Select(node => ((FleetNode?)node, (FleetNode?)null)));
+            var primaries = state.Nodes.Where(node => node.Replicas.Any(FleetNode.Leads));
+            pairs.AddRange(primaries.Select(node => ((FleetNode?)node, (FleetNode?)null)));
         }
 
         static long Missing((FleetNode? From, FleetNode? To) pair) =>

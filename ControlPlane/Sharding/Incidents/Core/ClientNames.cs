@@ -13,11 +13,6 @@ internal static class ClientNames
         var account = state.Nodes.FirstOrDefault(node => node.Member.Name == condition.Subject)?.Account;
         string Named(string lead, string cause) => NamedClient.Sentence(lead, account?.ClientsOf(cause)).TrimStart();
 
-        if (condition.Rule == ConditionTable.ClientsHurt)
-        {
-            return Named("The redirects go to", CommandLoad.Redirects);
-        }
-
         if (condition.Rule == ConditionTable.ClientBuffers)
         {
             return Named("The buffers belong to", BlamedClients.Buffers);

@@ -55,7 +55,7 @@ internal static class ClientAftermath
     /// <param name="now">Real time.</param>
     public static bool HasEnded(ClientTrouble trouble, IReadOnlyList<WatchedServer> servers, DateTimeOffset now)
     {
-        bool IsMeasured(WatchedServer server) => 2 * Between(server, now - Window, now).Sum(sample => sample.Seconds) >= Window.TotalSeconds;
+        bool IsMeasured(WatchedServer server) => 2 * Between(server, now - Window, now).Sum(one => one.Seconds) >= Window.TotalSeconds;
         return servers.Where(server => server.Name == trouble.Node).All(IsMeasured)
             && Rate(servers, trouble.Kind, now - Window, now) <= (RiseFactor * trouble.UsualPerSecond) + (LeastPerSecond / 2);
     }

@@ -152,7 +152,8 @@ internal static class Diagnosis
     }
 
     private static Finding OfLinkUser(Server server, MoveReadiness readiness, FindingLevel level) => new(
-        level, $"The primaryuser {readiness.LinkUser} may not migrate slots: it may not run {string.Join(", ", readiness.LinkLacks.Take(3))}"
+        level, $"The primaryuser {readiness.LinkUser} may not migrate slots: it may not run "
+            + $"{string.Join(", ", readiness.LinkLacks.Take(3))}"
             + $"{(readiness.LinkLacks.Length > 3 ? " and other writes" : "")} on every key.",
         server.Run($"ACL SETUSER {readiness.LinkUser} {MoveReadiness.LinkRules}"));
 

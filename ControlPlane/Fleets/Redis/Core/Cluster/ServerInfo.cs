@@ -137,7 +137,8 @@ internal sealed class ServerInfo
     public bool IsTrimming => Number("cluster_slot_migration_active_trim_running") > 0;
 
     public ClientState ClientState => new(
-        Number("number_of_cached_scripts"), calls.ContainsKey("evalsha") || calls.ContainsKey("evalsha_ro"), Number("pubsubshard_channels"));
+        Number("number_of_cached_scripts"), calls.ContainsKey("evalsha") || calls.ContainsKey("evalsha_ro"),
+        Number("pubsubshard_channels"));
 
     public long KeysOutsideDatabase0 => Keys - Whole(PartOf(this["db0"], "keys"));
 

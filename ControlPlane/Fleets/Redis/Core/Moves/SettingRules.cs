@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -12,8 +13,10 @@ internal static class SettingRules
             return [];
         }
 
-        return source.LostOn(target).Select(lost => new Objection(
-            pair.To, $"{pair.To.Name} has {lost.Name} \"{lost.Target}\", and {pair.From.Name} has \"{lost.Source}\". "
-            + $"After a move, {lost.Effect}. Give both the same."));
+        return source.LostOn(target).Select(lost => Objection.Of(pair.To, new Finding(
+            FindingLevel.Moves,
+            $"It has {lost.Name} \"{lost.Target}\", and {pair.From.Name} has \"{lost.Source}\". After a move, {lost.Effect}. "
+                + "Give both the same, in their configuration files too.",
+            pair.To.Run($"CONFIG SET {lost.Name} '{lost.Source}'"))));
     }
 }

@@ -12,7 +12,8 @@ public sealed class ScriptWorkTests
     public void A_limiter_is_found_beside_a_cache_that_sends_far_more_bytes(int seed, int valueBytes)
     {
         var random = new Random(seed);
-        SlotCounters[] cache = [.. Enumerable.Range(1, 2000).Select(s => new SlotCounters(s, 1, 2, 70, random.Next(valueBytes, 4 * valueBytes)))];
+        SlotCounters[] cache =
+            [.. Enumerable.Range(1, 2000).Select(s => new SlotCounters(s, 1, 2, 70, random.Next(valueBytes, 4 * valueBytes)))];
 
         var work = Of([new(0, 1, 0, 0, 90_000), .. cache], scripts: 5000, innerCalls: 15_000, gets: 4000);
 

@@ -56,7 +56,8 @@ public sealed class SymptomTests
         bool HasRisen(int minute)
         {
             ClientSample At(int then) => new(
-                TestClock.Start.AddMinutes(then - 1), TestClock.Start.AddMinutes(then), new(100, null, null, null, then is 10 or >= 280 ? 40 : 0));
+                TestClock.Start.AddMinutes(then - 1), TestClock.Start.AddMinutes(then),
+                new(100, null, null, null, then is 10 or >= 280 ? 40 : 0));
             return conditions.Observe(state.Nodes[0], [.. Enumerable.Range(minute - 59, 60).Select(At)], At(minute).To).Any();
         }
 

@@ -58,12 +58,12 @@ public sealed class ClientAftermathTests
 
     private static WatchedServer Server(string name, double usualErrors, Func<int, ClientFigures> at) => new(name, Errors(usualErrors),
     [
-        .. Enumerable.Range(0, 60).Select(poll => new ClientSample(Moved.AddSeconds(5 * poll), Moved.AddSeconds(5 * (poll + 1)), at(5 * poll))
+        .. Enumerable.Range(0, 60).Select(k => new ClientSample(Moved.AddSeconds(5 * k), Moved.AddSeconds(5 * (k + 1)), at(5 * k))
         {
             MainError = new("NOSCRIPT", 1),
         }),
     ]);
 
-    private static ClientTrouble? FirstTrouble(WatchedServer[] servers) => Enumerable.Range(1, 60).Select(poll => Moved.AddSeconds(5 * poll))
+    private static ClientTrouble? FirstTrouble(WatchedServer[] servers) => Enumerable.Range(1, 60).Select(k => Moved.AddSeconds(5 * k))
         .Select(now => ClientAftermath.Find(servers, Moved, now, now)).FirstOrDefault(trouble => trouble is not null);
 }
