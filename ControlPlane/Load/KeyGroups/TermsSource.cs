@@ -7,7 +7,6 @@ using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Load.KeyGroups;
 

@@ -42,5 +42,6 @@ internal static class HotSpotChart
 
     private static ChartSeries Series(string name, string colour, string kind, List<(DateTimeOffset Start, double Load)> points) => new(
         name, colour, kind, ChartModels.Millis(ChartModels.Midpoints([.. points.Select(p => p.Start)])),
-        [.. points.Select(p => ChartModels.Known(p.Load))], 2) { Step = "middle" };
+        [.. points.Select(p => ChartModels.Known(p.Load))], 2)
+    { Step = "middle" };
 }
