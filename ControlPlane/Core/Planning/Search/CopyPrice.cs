@@ -1,6 +1,4 @@
-using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning.Model;
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
@@ -26,14 +24,10 @@ internal sealed class CopyPrice
     /// <summary>The time that a move takes apart from copying loads neither server, so it counts as this share of copying.</summary>
     private const double OverheadShare = 1 / 6.0;
 
-    /// <summary>A move takes this share of both servers' CPU while it copies, and for this many seconds around that.</summary>
-    private const double CopyUtilisation = 0.1, HandoverSeconds = 2;
-
     private readonly ClusterModel model;
     private readonly PlanningOptions options;
     private readonly ILookup<int, (int Partner, double PerSecond)> links;
     private readonly double[] segmentBytes;
-    private readonly double[] copyHarm;
     private readonly double perByte;
 
     public CopyPrice(ClusterModel model, PlanningOptions options)
@@ -49,7 +43,6 @@ internal sealed class CopyPrice
         links = input.Links.SelectMany(link => new[] { link, new SegmentLink(link.Other, link.One, link.PerSecond) })
             .ToLookup(link => (int)link.One.Value, link => ((int)link.Other.Value, link.PerSecond));
         perByte = Math.Min(1 / options.CopyBytesPerSecond, MostPerAverageSegment / Math.Max(1, segmentBytes.DefaultIfEmpty().Average()));
-        copyHarm = [.. model.Members.Select(node => CopyHarmOn(node, input.Scores.ComfortZone))];
     }
 
     public double Of(Evaluation placement, ReadOnlySpan<Change> changes)
@@ -58,12 +51,6 @@ internal sealed class CopyPrice
 
         // Joining co-accesses makes a move cheaper, but never free.
         var copying = model.Input.Scarcity * Math.Max(moves.Length, (PerMove * moves.Length) + (perByte * Bytes(placement, moves)));
-        foreach (var move in moves)
-        {
-            var seconds = HandoverSeconds + (perByte * segmentBytes[move.Item]);
-            copying += seconds * (HarmAt(placement, move.From) + HarmAt(placement, move.To));
-        }
-
         var perTransfer = PerTransfer * (model.Input.BalancesLeaders ? options.MinReliefPerSteering / UsualBalancingRelief : 1);
         return Math.Max(1e-6, (perTransfer * (changes.Length - moves.Length)) + (copying * options.MinReliefPerCopy / UsualRelief));
     }
@@ -102,17 +89,6 @@ internal sealed class CopyPrice
             ? micros
             : one.Zone == other.Zone ? 500 : 2000;
     }
-
-    // The harm per second of a copy on a server as busy as it is now.
-    private static double CopyHarmOn(MemberLoad node, double comfortZone)
-    {
-        var utilisation = node.LatestMillicores / node.Member.Capacity.CpuMillicores ?? 0;
-        return double.IsFinite(utilisation)
-            ? SlowSeconds.Rate(utilisation + CopyUtilisation, comfortZone) - SlowSeconds.Rate(utilisation, comfortZone) : 0;
-    }
-
-    private double HarmAt(Evaluation placement, int shard) =>
-        shard != Change.Nowhere && placement.LeaderOf(shard) is >= 0 and var node ? copyHarm[node] : 0;
 
     private static int OwnerAfter(Evaluation placement, ReadOnlySpan<Change> moves, int segment)
     {

@@ -96,7 +96,7 @@ internal sealed class Demand
             var weight = Lifetime * Math.Max(0, period.To - Math.Max(period.From, countsFrom));
             var lasted = Math.Clamp((age - KeylessGraceSeconds - period.From) / (period.To - period.From), 0, 1);
             var keyless = double.Lerp(Math.Min(leastBase, subject.Base), subject.Base, lasted);
-            var scenario = new Scenario(weight, 0) { Fixed = isCalm ? subject.Base + Math.Max(0, loads[0] - loads[k]) : keyless };
+            var scenario = new Scenario(weight, 0) { Fixed = isCalm ? subject.Base + loads[0] - loads[k] : keyless };
             return Within(subject, scenario, PlanLimits.Hot, isReason: !isCalm);
         }).ToArray();
 

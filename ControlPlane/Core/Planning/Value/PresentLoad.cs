@@ -32,7 +32,7 @@ internal sealed class PresentLoad
         var minute = samples.TakeWhile(sample => sample.From < SteadySeconds).Skip(1).Select(sample => sample.Sample).ToArray();
         var steady = FieldOf(1, (role, segment, _) => Steady(Served.Means(role, segment)[0], minute, role, segment));
         double Lasting(LoadRole role, int segment, int layer) =>
-            Lasted(steady.Means(role, segment)[0], layers[layer].MeanOf(role, segment), layers[layer].From);
+            Lasted(steady.Means(role, segment)[0], layers[layer].MeanOf(role, segment));
         var lasting = FieldOf(layers.Count, Lasting);
         var factors = DemandFactors(placement.Model, lasting);
         Layers = factors.Count == 0 ? lasting
@@ -64,9 +64,8 @@ internal sealed class PresentLoad
         return mean;
     }
 
-    // The lower of two noisy values would be too low. A load that only wavers returns to its mean, so older layers keep their own.
-    private static double Lasted(double now, double then, double age) =>
-        then < (age < SteadySeconds ? 1 - PeriodNoise : 1 + SampleNoise) * now ? then : now;
+    // The lower of two noisy values would be too low.
+    private static double Lasted(double now, double then) => then < (1 - PeriodNoise) * now ? then : now;
 
     private LoadField FieldOf(int steps, Func<LoadRole, int, int, double> load) => LoadField.Certain(
         [.. Enumerable.Repeat(board.MadeAt, steps)], [.. Enumerable.Repeat(TimeSpan.Zero, steps)], board.Map.SegmentCount, load);

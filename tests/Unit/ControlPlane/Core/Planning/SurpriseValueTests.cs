@@ -1,7 +1,6 @@
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
-using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
@@ -32,25 +31,6 @@ public sealed class SurpriseValueTests
         var result = Planner.Run(input with { Scores = input.Scores with { Members = [.. members] } }, Options);
 
         Assert.Equal(isPlanned, result.Plan is not null);
-    }
-
-    [Fact]
-    public void A_load_that_wavers_around_the_limit_is_not_planned_for_at_its_crest() =>
-        Assert.Null(Planner.Run(Input((segment, ago) => segment >= 10 ? 40 : ago < 60 ? 78 : 66), Options).Plan);
-
-    [Fact]
-    public void A_copy_costs_more_on_a_server_that_is_busy_now()
-    {
-        var input = Input(Rise(900, 180));
-        var plan = Planner.Run(input, Options).Plan!;
-        double PriceAt(double millicores)
-        {
-            var members = input.Scores.Members.Select(node => node with { LatestMillicores = millicores });
-            return Valuation.Of(plan, input with { Scores = input.Scores with { Members = [.. members] } }, Options).Price;
-        }
-
-        Assert.Equal(PriceAt(100), PriceAt(550));
-        Assert.True(PriceAt(900) > 1.3 * PriceAt(550));
     }
 
     [Fact]
