@@ -27,13 +27,13 @@ internal static class RecurrenceFinder
 
     /// <summary>Proposals, those with the most occurrences first; a spike belongs to one of them at most.</summary>
     /// <param name="spikes">As <see cref="SpikeFinder"/> finds them.</param>
-    /// <param name="count">Steps that were looked at.</param>
+    /// <param name="values">The series that has them; NaN is a gap.</param>
     /// <param name="first">When the first of them began.</param>
     /// <param name="zone">The operator's zone.</param>
-    public static List<EventProposal> Find(IReadOnlyList<Spike> spikes, int count, DateTimeOffset first, TimeSpan step, TimeZoneInfo zone)
+    public static List<EventProposal> Find(IReadOnlyList<Spike> spikes, float[] values, DateTimeOffset first, TimeSpan step, TimeZoneInfo zone)
     {
         var proposals = new List<EventProposal>();
-        if (spikes.Count < LeastSeen || spikes.Sum(s => s.Steps) > MostSpiky * count)
+        if (spikes.Count < LeastSeen || spikes.Sum(s => s.Steps) > MostSpiky * values.Length)
         {
             return proposals;
         }
@@ -43,7 +43,7 @@ internal static class RecurrenceFinder
         {
             for (var k = 0; k < free.Count; k++)
             {
-                if (Try(free, k, repeat, first + (step * count), first, step, zone, out var matched) is { } proposal)
+                if (Try(free, k, repeat, values, first, step, zone, out var matched) is { } proposal)
                 {
                     proposals.Add(proposal);
                     free.RemoveAll(matched.Contains);
@@ -57,7 +57,7 @@ internal static class RecurrenceFinder
 
     // The rule that begins with one spike: how many of its occurrences since then are spikes too.
     private static EventProposal? Try(
-        List<Spike> spikes, int k, EventRepeat repeat, DateTimeOffset end, DateTimeOffset first, TimeSpan step, TimeZoneInfo zone, out HashSet<Spike> matched)
+        List<Spike> spikes, int k, EventRepeat repeat, float[] values, DateTimeOffset first, TimeSpan step, TimeZoneInfo zone, out HashSet<Spike> matched)
     {
         matched = [];
         var began = first + (step * spikes[k].From);
@@ -65,14 +65,17 @@ internal static class RecurrenceFinder
         var day = local.Day == 31 ? EventRule.LastDay : local.Day;
         var rule = new EventRule(repeat, DateOnly.FromDateTime(local.DateTime), local.DayOfWeek, day, new TimeOnly(local.Hour, local.Minute));
         var due = 0;
-        foreach (var at in rule.Beginnings(began - Tolerance, end, zone))
+        foreach (var at in rule.Beginnings(began - Tolerance, first + (step * values.Length), zone))
         {
             var hit = spikes.FindIndex(s => !((first + (step * s.From)) - at > Tolerance) && !(at - (first + (step * s.From)) > Tolerance));
-            due++;
             if (hit >= 0)
             {
                 matched.Add(spikes[hit]);
             }
+
+            // An occurrence in a gap, as between an imported log and the first measurement, is unknown rather than missed.
+            var index = Math.Clamp((int)((at - first) / step), 0, values.Length - 1);
+            due += hit >= 0 || !float.IsNaN(values[index]) ? 1 : 0;
         }
 
         if (matched.Count < LeastSeen || matched.Count < (1 - MostMissed) * due || matched.Max(s => s.Factor) > MostUnlike * matched.Min(s => s.Factor))

@@ -16,7 +16,7 @@ internal static class ProposalFinder
     /// <param name="zone">The operator's zone.</param>
     public static List<EventProposal> Find(float[] values, int day, DateTimeOffset first, TimeSpan step, TimeZoneInfo zone)
     {
-        var proposals = RecurrenceFinder.Find(SpikeFinder.Find(values, day), values.Length, first, step, zone);
+        var proposals = RecurrenceFinder.Find(SpikeFinder.Find(values, day), values, first, step, zone);
         var single = proposals.Count;
         var rises = new[] { (Repeat: EventRepeat.Daily, Apart: 1), (Repeat: EventRepeat.Weekly, Apart: 7) }
             .SelectMany(kind => RecurringRiseFinder.Find(values, day, [0, kind.Apart, 2 * kind.Apart]).Select(rise => (kind.Repeat, Rise: rise)))
