@@ -119,6 +119,19 @@ internal sealed class LoadSum
     /// <summary>The same without the field's <see cref="LoadField.HasDoubt">doubt</see>.</summary>
     public double ObservedSd(int step) => Sd(step, field.FactorCount - (field.HasDoubt ? 1 : 0));
 
+    /// <summary>The covariance of the sum with one of its segments in a step.</summary>
+    public double Covariance(LoadRole role, int segment, int step)
+    {
+        double covariance = field.OwnVariances(role, segment)[step];
+        var loadings = field.Loadings(role, segment);
+        for (var i = step * field.FactorCount; i < (step + 1) * field.FactorCount; i++)
+        {
+            covariance += loadings[i] * loading[i];
+        }
+
+        return covariance;
+    }
+
     /// <summary>The load score in a step: the field's quantile of the sum, mcore, at least 0.</summary>
     public double Score(int step) => Math.Max(0, mean[step] + (field.Deviations * Sd(step)));
 

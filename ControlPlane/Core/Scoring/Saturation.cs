@@ -14,8 +14,10 @@ internal sealed class Saturation
     /// <summary>Five seconds, less the jitter of a poll. Single reports vary too much under a cgroup quota to be judged alone.</summary>
     public const int WindowMs = 4500;
 
+    /// <summary>A saturated node stays so down to this utilisation.</summary>
+    public const double StayUtilisation = 0.92;
+
     private const double EnterUtilisation = 0.95;
-    private const double StayUtilisation = 0.92;
 
     /// <summary>A node that exceeds this for two polls is not limited to its capacity. One late response can inflate one poll.</summary>
     private const double NominalUtilisation = 1.15;

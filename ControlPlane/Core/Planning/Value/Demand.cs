@@ -31,6 +31,7 @@ internal sealed class Demand
     private readonly double tolerance;
     private readonly double trust;
     private readonly Lazy<double[]> pastWeights;
+    private readonly Dictionary<int, LoadField> likelyLoads = [];
 
     /// <param name="isPlanned">
     /// A plan that exists is being judged. Load just under a limit then still counts, so that noise does not withdraw the plan.
@@ -143,11 +144,16 @@ internal sealed class Demand
             {
                 Fixed = subject.Base,
                 IsLater = start >= input.PlannedUntil,
-                Factor = mean > 0 ? Math.Clamp(foreseen.Likely(own, k) / mean, 1, OverdueLoad.Sharp) : 1,
             };
             return Within(subject, scenario, Math.Max(doubt, mean > subject.Limit ? 1 : PlanLimits.Hot), confidence >= input.MinConfidence);
         });
-        return new(ScenarioKind.Forecast, own.Field, [.. steps]);
+        var resource = own.IsNode ? Array.IndexOf(foreseen.Model.Resources[own.Owner], own) : 0;
+        if (!likelyLoads.TryGetValue(resource, out var likely))
+        {
+            likelyLoads[resource] = likely = LikelyLoad.Of(foreseen, resource);
+        }
+
+        return new(ScenarioKind.Forecast, likely, [.. steps]);
     }
 
     private ScenarioSet? HistoryOf(Subject subject)

@@ -25,9 +25,9 @@ internal sealed class Exposure
 
     private readonly float[] weights;
     private readonly float[] rankWeights;
-    private readonly float[] scales;
     private readonly float[] floors;
     private readonly float[] tails;
+    private readonly float scale;
     private readonly float slope;
     private readonly float headroom;
 
@@ -37,7 +37,7 @@ internal sealed class Exposure
         (Subject, Sets, Scenarios) = (subject, sets, [.. sets.SelectMany(set => set.Scenarios)]);
         (slope, headroom) = ((float)(comfortZone / SlowSeconds.Span(comfortZone)), (float)(1 / PlanLimits.Aim(options)));
         var length = (Scenarios.Length + Vector<float>.Count - 1) / Vector<float>.Count * Vector<float>.Count;
-        (Baseline, weights, scales, floors) = (new float[length], new float[length], new float[length], new float[length]);
+        (Baseline, weights, floors, scale) = (new float[length], new float[length], new float[length], (float)(1 / subject.Limit));
         (tails, rankWeights) = (new float[length], new float[length]);
         tails.AsSpan(RangeOf(ScenarioKind.Forecast)).Fill(Tail);
         foreach (var (segment, role) in placement.CarriedBy(subject))
@@ -48,14 +48,14 @@ internal sealed class Exposure
         for (var k = 0; k < Scenarios.Length; k++)
         {
             Baseline[k] += (float)Scenarios[k].Fixed;
-            (rankWeights[k], scales[k]) = ((float)Scenarios[k].Weight, (float)(Scenarios[k].Factor / subject.Limit));
+            rankWeights[k] = (float)Scenarios[k].Weight;
             weights[k] = Scenarios[k].IsLater ? 0 : rankWeights[k];
         }
 
         var isSource = Enumerable.Range(0, Scenarios.Length).Any(IsReason);
         for (var k = 0; k < length; k += Vector<float>.Count)
         {
-            Rate(new Vector<float>(scales, k) * new Vector<float>(Baseline, k), k).CopyTo(floors, k);
+            Rate(scale * new Vector<float>(Baseline, k), k).CopyTo(floors, k);
         }
 
         foreach (var k in Enumerable.Range(0, Scenarios.Length).Where(k => isSource && IsOverload(k)))
@@ -102,8 +102,8 @@ internal sealed class Exposure
     public float[] FixedLoads() =>
         [.. Scenarios.Select(scenario => (float)scenario.Fixed), .. new float[Baseline.Length - Scenarios.Length]];
 
-    /// <summary>The likely load in a scenario, as a ratio of the limit.</summary>
-    public double Ratio(float[] loads, int scenario) => scales[scenario] * loads[scenario];
+    /// <summary>The load in a scenario, as a ratio of the limit.</summary>
+    public double Ratio(float[] loads, int scenario) => scale * loads[scenario];
 
     /// <summary>Whether a scenario is an overload that a plan may be made for.</summary>
     public bool IsReason(int scenario) => Scenarios[scenario].IsReason && weights[scenario] > 0 && IsOverload(scenario);
@@ -121,7 +121,7 @@ internal sealed class Exposure
         var (saved, rank) = (Vector<float>.Zero, Vector<float>.Zero);
         for (var k = 0; k < weights.Length; k += Vector<float>.Count)
         {
-            var (scale, rankWeight) = (new Vector<float>(scales, k), new Vector<float>(rankWeights, k));
+            var rankWeight = new Vector<float>(rankWeights, k);
             var (from, to) = (scale * new Vector<float>(before, k), scale * new Vector<float>(after, k));
             rank += rankWeight * Evenness * (from - to) * (from + to);
 

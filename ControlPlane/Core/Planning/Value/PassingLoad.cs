@@ -23,6 +23,9 @@ internal static class PassingLoad
     /// <summary>A load that stayed for this long after the moves was worth them.</summary>
     private const double LastedSeconds = 280;
 
+    /// <summary>The same as a share of a five-minute bucket, less the noise of a sample.</summary>
+    private const double LastedShare = 0.75;
+
     public static bool IsBackingOff(PlanningInput input) =>
         Evaluation.Of(input) is var placement && PatienceSeconds(placement, new PresentLoad(placement).Served) > UsualSeconds;
 
@@ -46,6 +49,7 @@ internal static class PassingLoad
     }
 
     // The age of the newest sample in which a shard's segments, or a single one, had clearly more load than now.
+    // Null also if that load had filled the last whole bucket of the history, however late a move for it was made.
     private static double? SecondsSinceFall(Evaluation placement, LoadField served)
     {
         var (model, age) = (placement.Model, 0.0);
@@ -56,11 +60,19 @@ internal static class PassingLoad
             return known.Append(known.Sum()).Max() > PlanLimits.Far * model.Subjects[shard].Capacity;
         }
 
+        bool HasLasted(LoadSample sample, int shard)
+        {
+            var fallen = Array.FindAll(placement.SegmentsOf(shard), s => sample.Cpu[s] > served.Means(LoadRole.Lead, s)[0]);
+            double Fall(float[] loads) => fallen.Sum(s => loads[s] - served.Means(LoadRole.Lead, s)[0]);
+            return model.Input.Scores.Measured.RecentCpu is [.., var bucket] && bucket.Length == sample.Cpu.Length
+                && Fall(bucket) >= LastedShare * Fall(sample.Cpu);
+        }
+
         foreach (var sample in Enumerable.Reverse(model.Input.Scores.Measured.Window?.Last(TimeSpan.MaxValue) ?? []))
         {
-            if (Enumerable.Range(0, model.ShardCount).Any(shard => HasFallen(sample, shard)))
+            if (Enumerable.Range(0, model.ShardCount).Where(shard => HasFallen(sample, shard)).ToList() is [_, ..] shards)
             {
-                return age;
+                return shards.TrueForAll(shard => HasLasted(sample, shard)) ? null : age;
             }
 
             age += sample.Span.TotalSeconds;

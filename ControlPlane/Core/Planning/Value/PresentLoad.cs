@@ -34,7 +34,7 @@ internal sealed class PresentLoad
         double Lasting(LoadRole role, int segment, int layer) =>
             Lasted(steady.Means(role, segment)[0], layers[layer].MeanOf(role, segment));
         var lasting = FieldOf(layers.Count, Lasting);
-        var factors = DemandFactors(placement.Model, lasting);
+        var factors = DemandFactors(placement.Model, layers);
         Layers = factors.Count == 0 ? lasting
             : FieldOf(layers.Count, (role, s, k) => lasting.Means(role, s)[k] * factors.GetValueOrDefault((s, k), 1));
     }
@@ -102,11 +102,12 @@ internal sealed class PresentLoad
         return samples;
     }
 
-    // A saturated node serves less than its clients ask for, in the layers in which it was full.
-    private Dictionary<(int Segment, int Layer), double> DemandFactors(ClusterModel model, LoadField layers)
+    // A saturated node serves less than its clients ask for, but only in the layers in which it was saturated. A busy node that
+    // noise or a copy has just filled would otherwise seem to have lacked half of its capacity for an hour.
+    private Dictionary<(int Segment, int Layer), double> DemandFactors(ClusterModel model, List<Layer> layers)
     {
         var factors = new Dictionary<(int, int), double>();
-        var saturated = Enumerable.Range(0, layers.SegmentCount).Where(measured.IsSaturated).ToHashSet();
+        var saturated = Enumerable.Range(0, board.Map.SegmentCount).Where(measured.IsSaturated).ToHashSet();
         if (saturated.Count == 0)
         {
             return factors;
@@ -116,8 +117,11 @@ internal sealed class PresentLoad
         foreach (var node in board.Members.Where(node => node.IsSaturated))
         {
             var carried = hosted[node.Member.Id];
-            double LoadIn(int layer) => node.BaseMillicores + carried.Sum(c => layers.Means(c.Role, c.Segment)[layer]);
-            var full = Enumerable.Range(0, layers.StepCount).Where(layer => LoadIn(layer) >= (1 - PlanLimits.Far) * LoadIn(0)).ToList();
+            double LoadOf(int segment, LoadRole role, int layer) =>
+                layers[layer].MeanOf(role, segment) is >= 0 and var load ? load : Served.Means(role, segment)[0];
+            double LoadIn(int layer) => node.BaseMillicores + carried.Sum(c => LoadOf(c.Segment, c.Role, layer));
+            var least = Saturation.StayUtilisation * Math.Min(LoadIn(0), node.Member.Capacity.CpuMillicores);
+            var full = Enumerable.Range(0, layers.Count).Where(layer => LoadIn(layer) >= least).ToList();
             foreach (var (segment, _) in carried.Where(c => c.Role == LoadRole.Lead && saturated.Contains(c.Segment)))
             {
                 var batching = segment < measured.BatchingGains.Length ? measured.BatchingGains[segment] : 1;

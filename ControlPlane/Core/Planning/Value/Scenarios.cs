@@ -20,9 +20,6 @@ internal readonly record struct Scenario(double Weight, double Minutes)
     /// <summary>The load that no move can take away.</summary>
     public double Fixed { get; init; }
 
-    /// <summary>The likely load as a multiple of the mean.</summary>
-    public double Factor { get; init; } = 1;
-
     /// <summary>The share of its limit above which the subject is overloaded.</summary>
     public double Trigger { get; init; } = 1;
 

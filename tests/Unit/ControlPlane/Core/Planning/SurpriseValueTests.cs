@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Planning.Value;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
@@ -31,6 +33,30 @@ public sealed class SurpriseValueTests
         var result = Planner.Run(input with { Scores = input.Scores with { Members = [.. members] } }, Options);
 
         Assert.Equal(isPlanned, result.Plan is not null);
+    }
+
+    [Fact]
+    public void Light_tenants_leave_a_node_that_one_key_has_saturated_for_long()
+    {
+        var input = Saturated(Input((segment, _) => segment switch { 0 => 970, < 10 => 3, _ => 20 }));
+        var episodes = new EpisodeLog([new("n1", IsNode: true, null, ClusterCase.Now) { Seconds = 1800 }]);
+
+        var plan = Planner.Run(input with { Episodes = episodes }, Options).Plan;
+
+        Assert.Equal(Enumerable.Range(1, 9), plan?.Moves.Select(move => (int)move.Segment.Value).Order());
+    }
+
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(100, 1.5)]
+    public void A_busy_nodes_demand_is_assumed_only_for_the_time_in_which_it_was_saturated(int age, double factor)
+    {
+        var input = Saturated(Input((segment, ago) => segment >= 10 ? 60 : ago < age ? 98 : 84));
+
+        var present = new PresentLoad(Evaluation.Of(input));
+
+        var loads = present.Layers.Means(LoadRole.Lead, 0).ToArray();
+        Assert.Equal(factor / 1.5, loads[Array.FindIndex(present.Ages, layer => layer.To > 60)] / loads[0], 0.01);
     }
 
     [Fact]
@@ -117,6 +143,15 @@ public sealed class SurpriseValueTests
         Assert.Equal(new Objection(ObjectionKind.TargetBusy, $"n{first.To.Value} is too busy to take more load"), objections[first.Number]);
         Assert.DoesNotContain(Planner.Run(scanned, Options).Plan!.Moves, move => move.To == first.To);
     }
+
+    private static PlanningInput Saturated(PlanningInput input) => input with
+    {
+        Scores = input.Scores with
+        {
+            Members = [.. input.Scores.Members.Select((node, i) => node with { IsSaturated = i == 0 })],
+            Measured = input.Scores.Measured with { Saturated = [.. Enumerable.Range(0, 30).Select(segment => segment < 10)] },
+        },
+    };
 
     private static Func<int, int, double> Rise(double load, int age) => (segment, ago) => segment < 10 && ago < age ? load / 10 : 40;
 
