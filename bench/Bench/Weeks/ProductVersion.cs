@@ -14,6 +14,8 @@ internal static class ProductVersion
     public static ForecastResult After(ForecastResult? previous, ForecastResult next) => next;
 
     public static ScoreBoard Shown(ScoreBoard board) => board;
+
+    public static DateTimeOffset? RiskAt(NodeScore score) => null;
 #else
     public static IReadOnlyList<float[]> MeanPathOf(ForecastResult forecast) => forecast.MeanPath;
 
@@ -23,5 +25,7 @@ internal static class ProductVersion
 
     /// <summary>The scores that the console shows.</summary>
     public static ScoreBoard Shown(ScoreBoard board) => board.Likely();
+
+    public static DateTimeOffset? RiskAt(NodeScore score) => score.RiskAt;
 #endif
 }

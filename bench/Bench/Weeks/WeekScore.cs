@@ -20,6 +20,9 @@ internal sealed record WeekScore(double Harm, double HotMinutes, int Moves, int 
 
     /// <summary>Those of them that were predicted an hour ahead.</summary>
     public int Foreseen { get; init; }
+
+    /// <summary>Those of them that were predicted, or shown as a risk, an hour ahead.</summary>
+    public int Warned { get; init; }
 }
 
 /// <summary>Keeps the score of a week. Call <see cref="Poll"/> at each poll.</summary>

@@ -31,7 +31,8 @@ internal sealed class WeeksReport(IReadOnlyDictionary<string, WeekScore> ours, I
 
     private static void PrintPredictions(string name, List<WeekScore> scores) => Console.WriteLine(
         $"{name}: {scores.Sum(s => s.CameTrue)} of {scores.Sum(s => s.Predicted)} predicted overloads came; "
-        + $"{scores.Sum(s => s.Foreseen)} of {scores.Sum(s => s.Peaks)} peaks above 85 % were foreseen an hour ahead");
+        + $"{scores.Sum(s => s.Foreseen)} of {scores.Sum(s => s.Peaks)} peaks above 85 % were foreseen an hour ahead, "
+        + $"and {scores.Sum(s => s.Warned)} with risks");
 
     private static void PrintSums(string half, List<string> policies, List<Dictionary<string, WeekScore>> rows)
     {
