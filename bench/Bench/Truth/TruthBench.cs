@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using System.Text.Json;
 
 namespace ShardConsole.Bench;
@@ -7,6 +8,7 @@ namespace ShardConsole.Bench;
 internal static class TruthBench
 {
     private const double AloneSeconds = 3, WatchSeconds = 50, MeasureSeconds = 12;
+    private const int Connections = 10_000;
 
     /// <summary>The stated capacity puts the busiest server here: above the comfort zone, and below saturation.</summary>
     private const double Busiest = 0.85;
@@ -152,7 +154,7 @@ internal static class TruthBench
         return plan;
     }
 
-    /// <summary>Per cent of a core, with keys in all slots, and two hot slots of 4,000 and a million keys.</summary>
+    /// <summary>Per cent of a core, with keys in all slots, two hot slots of 4,000 and a million keys, and many connections.</summary>
     private static async Task<double> WatchCostAsync(Engine? engine)
     {
         using var cleanup = new Cleanup();
@@ -169,12 +171,19 @@ internal static class TruthBench
             stage.Send(50, _ => ["GET", key]);
         }
 
+        // So near its limit, a server is asked for CLIENT LIST all the time.
+        if (engine is not null)
+        {
+            stage.Run([["CONFIG", "SET", "maxclients", $"{Connections + 500}"]]);
+            Enumerable.Range(0, Connections).ToList().ForEach(_ => cleanup.Add(new TcpClient("127.0.0.1", cluster.Ports[0])));
+        }
+
         // Our nodes write checkpoints after the fill.
         await Task.Delay(TimeSpan.FromSeconds(2 * MeasureSeconds));
-        var without = await cluster.MeasureAsync(MeasureSeconds);
+        var without = await cluster.MeasureAsync(3 * MeasureSeconds);
         await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(MeasureSeconds));
-        var percent = (await cluster.MeasureAsync(2 * MeasureSeconds)).Zip(without, (with, idle) => (with - idle) / 10).Max();
+        var percent = (await cluster.MeasureAsync(5 * MeasureSeconds)).Zip(without, (with, idle) => (with - idle) / 10).Max();
         await stage.CheckAsync();
         Console.WriteLine($"\n{engine?.Name ?? "our nodes"}: watching costs a server up to {percent:0.00} % of a core.");
         return percent;

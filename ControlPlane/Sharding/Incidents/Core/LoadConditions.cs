@@ -48,7 +48,7 @@ internal sealed class LoadConditions(
             var name = episode.Subject;
             if (episode.Load >= PlanLimits.Full)
             {
-                yield return Of(ConditionTable.Saturated, $"{Label(name)} is saturated");
+                yield return Of(ConditionTable.Saturated, $"{Label(name)} is running out of CPU");
             }
 
             // An overload that wanders lasts on no server, and so is the cluster's.

@@ -66,6 +66,13 @@ internal static class MemoryAccount
 
         var tracking = Math.Clamp(spare - clients, 0, Tracking(info));
         var data = Math.Max(0, used - clients - tracking - scripts - replication - process);
+
+        // Connections also take memory that no counter has.
+        if (info.Keys == 0 && stored.Count == 0)
+        {
+            (process, data) = (process + data, 0);
+        }
+
         var scale = Math.Min(1, data / Math.Max(1.0, stored.Sum(part => part.Bytes)));
         var named = stored.Select(part => part with { Bytes = (long)(scale * part.Bytes) }).ToList();
 

@@ -167,6 +167,18 @@ public sealed class JobStallTests
     }
 
     [Theory]
+    [InlineData("", 100_000, 150)]
+    [InlineData("cmdstat_hset:calls=9,usec=9", 100_000, 350)]
+    [InlineData("cmdstat_hset:calls=9,usec=9", 100, 1)]
+    public void Only_small_collections_are_freed_within_the_stall(string commands, long keys, double expectedMs)
+    {
+        info = ($"{Source} {commands}", "");
+        Queue(keys);
+
+        Assert.Equal(expectedMs, StallRates.Of(view.Shards[0].Primary, view, ledger.Record).For(keys, 200_000_000).DeleteMs, 0.1);
+    }
+
+    [Theory]
     [InlineData(40e6, 0, 70)]
     [InlineData(1e6, 0, 240)]
     [InlineData(40e6, 500, 570)]

@@ -19,6 +19,25 @@ public sealed class MemoryMeterTests
         Assert.Null(Enumerable.Range(0, 13).Select(poll => Poll(jobs: poll / 2)).ToList()[^1].FullAt);
 
     [Fact]
+    public void A_static_prefix_does_not_grow_while_more_of_it_is_sampled()
+    {
+        var memory = Enumerable.Range(0, 13).Select(poll => Poll(jobs: 80, missed: 72 - (6 * poll))).ToList()[^1];
+
+        Assert.All(memory.Causes, cause => Assert.Null(cause.BytesPerSecond));
+    }
+
+    [Fact]
+    public void A_server_without_keys_has_no_data()
+    {
+        var lines = NodeEntry.ParseAll($"{new string('a', 40)} :0@0 myself,master - 0 0 0 connected");
+        var now = new NodeSnapshot(new("a", 1), default, new ServerInfo("used_memory:9000000"), true, lines, new(default, default));
+
+        var part = Assert.Single(MemoryAccount.Read(new Server(lines[0], "a:1", now), []).Parts, part => part.Bytes > 0);
+
+        Assert.Equal((MemoryKind.Other, 9_000_000), (part.Kind, part.Bytes));
+    }
+
+    [Fact]
     public void The_tracking_table_is_no_data()
     {
         var memory = Poll(fields: "used_memory:85000000 tracking_total_keys:225000 tracking_total_items:225000");

@@ -83,6 +83,18 @@ public sealed class KeyGroupTableTests
         Assert.Equal([("job:", 3000), ("user:", 1000)], parts.Select(part => (part.Name, part.Bytes)));
     }
 
+    [Theory]
+    [InlineData(0.5, false)]
+    [InlineData(50, true)]
+    public void Only_a_busy_slot_is_said_to_hide_a_hot_key(double millicores, bool hides)
+    {
+        var others = Enumerable.Range(2, 100).Select(slot => Cell(slot, millicores / 500, 400, "user:1"));
+
+        var report = KeyGroupTable.Of([Cell(1, millicores, 400, "user:1", "user:2", "user:3"), .. others]);
+
+        Assert.Equal((1, hides), (report.HotSlots[0].Slot, report.HotSlots[0].HidesHotKey));
+    }
+
     private static KeyCell Cell(int slot, double millicores, long bytes, params string[] keys) =>
         new(slot, slot / 16, "10.0.0.1:6379", 1000, millicores, 100, bytes)
         {

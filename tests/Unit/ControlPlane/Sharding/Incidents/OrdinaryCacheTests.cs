@@ -203,7 +203,7 @@ public sealed class OrdinaryCacheTests
 
         var incident = Assert.Single(cache.Tracker.Incidents);
         Assert.Equal(1, incident.Revision);
-        Assert.EndsWith("127.0.0.1:7002 is saturated", incident.Title, StringComparison.Ordinal);
+        Assert.EndsWith("127.0.0.1:7002 is running out of CPU", incident.Title, StringComparison.Ordinal);
         Assert.DoesNotContain(incident.Conditions, condition => condition.Subject.Length == 0);
     }
 
