@@ -68,6 +68,9 @@ internal sealed record ClusterSummary(
     /// <summary>Problems of the cluster that need an operator.</summary>
     public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 
+    /// <summary>The titles of the open incidents. Those about load or clients leave the status ok.</summary>
+    public IReadOnlyList<string> OpenIncidents { get; init; } = [];
+
     /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
 

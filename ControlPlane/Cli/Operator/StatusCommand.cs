@@ -46,6 +46,7 @@ internal static class StatusCommand
                 : $"from the forecast{(cluster.YoungForecast is { } young ? $". {young}" : "")}"),
             ("History", cluster.HistoryEstimated),
             ("Time", cluster.Now),
+            .. cluster.OpenIncidents.Select(title => ("Incident", new Cell(title, Color.Yellow))),
             .. cluster.Alerts.Select(alert => ("Alert", new Cell($"{alert.Title}. {alert.Detail}", Color.Yellow))),
         ]));
         return exitCode;

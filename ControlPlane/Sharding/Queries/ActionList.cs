@@ -20,6 +20,8 @@ internal sealed class ActionList(
 {
     private const int MaxPlans = 5;
 
+    public IReadOnlyList<string> OpenIncidents => [.. incidents.Open?.Select(incident => incident.Title) ?? []];
+
     public async Task<IReadOnlyList<NeedsYou>> ReadAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);

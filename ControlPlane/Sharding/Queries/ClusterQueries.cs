@@ -78,6 +78,7 @@ internal sealed class ClusterQueries(
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
             Alerts = [.. state.Alerts, .. monitor.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
+            OpenIncidents = actions.OpenIncidents,
             HasPeers = options.Peers.Length > 0,
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };

@@ -100,6 +100,16 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     }
 
     [Fact]
+    public async Task An_open_incident_is_shown_also_while_the_status_is_ok()
+    {
+        var handler = new CannedHandler(_ => """{"name":"eu","status":"ok","openIncidents":["Clients do not follow"]}""");
+
+        var result = await new CommandRun(server) { Handler = handler }.RunAsync("status");
+
+        Assert.Equal((ExitCodes.Ok, "Incident\tClients do not follow"), (result.ExitCode, result.Lines[^1]));
+    }
+
+    [Fact]
     public async Task Status_waits_for_a_control_plane_that_is_starting_and_then_for_ok()
     {
         var responses = new Queue<string?>([null, """{"status":"down"}""", """{"name":"eu","status":"ok"}"""]);
