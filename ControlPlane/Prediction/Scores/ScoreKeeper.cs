@@ -60,6 +60,9 @@ internal sealed class ScoreKeeper(
     /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
     public event Action? Refreshed;
 
+    /// <summary>No forecast has been made since the start. The stored one lacks short and possible peaks.</summary>
+    public bool HasRestoredForecast => forecasts.LatestResult(LoadMetric.Cpu) is null && forecasts.Latest(LoadMetric.Cpu) is not null;
+
     /// <summary>The limits that scores are judged by.</summary>
     public ScoringOptions Options => settings.Now.Scoring;
 

@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
@@ -62,7 +64,7 @@ internal sealed partial class PlanJob(
             return;
         }
 
-        if (seen is null && await AwaitsFirstReportsAsync(stopping))
+        if (seen is null && await AwaitsFirstReportsAsync(board, stopping))
         {
             return;
         }
@@ -116,12 +118,18 @@ internal sealed partial class PlanJob(
         }
     }
 
-    // After a restart, the planner would withdraw a proposed plan whose nodes look idle.
-    private async Task<bool> AwaitsFirstReportsAsync(CancellationToken stopping)
+    // After a restart, the planner would withdraw a proposed plan whose nodes look idle, or whose peak the restored forecast lacks.
+    private async Task<bool> AwaitsFirstReportsAsync(ScoreBoard board, CancellationToken stopping)
     {
         firstScoredAt ??= realTime.GetTimestamp();
-        return realTime.GetElapsedTime(firstScoredAt.Value) < FirstReportsWithin
-            && (await plans.InAsync([PlanState.Proposed], stopping)).Any(plan => check.UnreportedNode(plan) is not null);
+        if (realTime.GetElapsedTime(firstScoredAt.Value) >= FirstReportsWithin)
+        {
+            return false;
+        }
+
+        var awaitsForecast = scores.HasRestoredForecast && !board.IsOverNow;
+        return (await plans.InAsync([PlanState.Proposed], stopping))
+            .Any(plan => check.UnreportedNode(plan) is not null || (awaitsForecast && plan.Plan.Kind == Planner.Predictive));
     }
 
     // A plan that cannot be checked holds as little as one that fails the check, and must not keep newer ones from being made.

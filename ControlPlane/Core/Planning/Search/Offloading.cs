@@ -89,7 +89,9 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
     private bool TryMove(Subject source, Objective? ceilings)
     {
-        var (targets, best) = (TargetsFor(source), default(Candidate));
+        // A copy takes CPU, so a full node gets not even an idle segment.
+        var targets = Array.FindAll(TargetsFor(source), shard => !IsLeaderFull(shard));
+        var best = default(Candidate);
         foreach (var (moves, relief) in candidates.Of(Current, source, targets))
         {
             // No target improves on the mere removal.
@@ -256,6 +258,9 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
     private Subject NodeOf(Subject source) =>
         !source.IsNode && search.Current.LeaderOf(source.Owner) is >= 0 and var node ? search.Model.Resources[node][0] : source;
+
+    private bool IsLeaderFull(int shard) =>
+        search.Current.LeaderOf(shard) is >= 0 and var node && Current.IsFull(search.Model.Resources[node][0]);
 
     private int[] TargetsFor(Subject source) =>
         Array.FindAll(search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target));

@@ -5,12 +5,9 @@ namespace ShardConsole.ControlPlane.Core.Planning.Value;
 /// <summary>What a placement does for one subject in the scenarios of one kind. Loads are ratios of the limit.</summary>
 /// <param name="Saved">In slow seconds.</param>
 /// <param name="Step">The step of the set's field with the highest load before the plan.</param>
-/// <param name="Minutes">The minutes of overload that end, or ease by five points. It is 0 unless some load clearly falls.</param>
+/// <param name="Minutes">The minutes of overload that end, or ease by five points. It is 0 unless some load falls by as much.</param>
 internal sealed record Easing(Subject Subject, ScenarioSet Set, double Saved, int Step, double Before, double After, double Minutes)
 {
-    /// <summary>Every client of a saturated node waits, so it helps to move even light tenants away, if others have room.</summary>
-    private const double SaturatedMargin = 0.005;
-
     /// <summary>All overloads that a placement lowers, the greatest saving first.</summary>
     public static List<Easing> Of(Valuation value) =>
     [
@@ -28,24 +25,13 @@ internal sealed record Easing(Subject Subject, ScenarioSet Set, double Saved, in
             return null;
         }
 
-        var mayIsolate = set.Kind == ScenarioKind.Present && !value.IsClusterOver;
-        bool Falls(double before, double after) => before - after >= LeastFall(subject, before, mayIsolate) - 1e-5;
+        // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
+        bool Falls(double before, double after) =>
+            before - after >= (PlanLimits.Margin * Math.Max(subject.Capacity / subject.Limit, subject.IsNode ? 0 : before)) - 1e-5;
 
         var eased = overloads.FindAll(one => one.After <= 1 + 1e-6 || Falls(one.Before, one.After));
         var minutes = eased.Exists(one => Falls(one.Before, one.After)) ? eased.Sum(one => exposure.Scenarios[one.Index].Minutes) : 0;
         var peak = overloads.MaxBy(one => one.Before);
         return new(subject, set, saved, peak.Index - offset, peak.Before, overloads.Max(one => one.After), minutes);
-    }
-
-    private static double LeastFall(Subject subject, double before, bool mayIsolate)
-    {
-        // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
-        var capacity = subject.Capacity / subject.Limit;
-        if (!subject.IsNode)
-        {
-            return PlanLimits.Margin * Math.Max(capacity, before);
-        }
-
-        return capacity * (mayIsolate && before > capacity ? SaturatedMargin : PlanLimits.Margin);
     }
 }

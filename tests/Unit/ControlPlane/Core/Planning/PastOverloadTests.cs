@@ -51,6 +51,15 @@ public sealed class PastOverloadTests
     }
 
     [Fact]
+    public void A_segment_that_is_idle_now_does_not_move_to_a_node_that_is_full_now()
+    {
+        var input = new ClusterCase { Threshold = 2000 }.With(1, 0, 0, 100).With(2, 950).Plan()
+            .WithHistory((segment, ago) => segment < 2 && IsBurst(ago, 3) ? 450 : 50);
+
+        Assert.Null(Planner.Run(input, Options).Plan);
+    }
+
+    [Fact]
     public void A_peak_that_returns_weighs_more_than_one_of_the_same_length_that_came_once()
     {
         var once = Calm().WithHistory((segment, ago) => segment < 2 && ago is >= 5 and < 8 ? 450 : 100);

@@ -35,17 +35,6 @@ public sealed class SurpriseValueTests
         Assert.Equal(isPlanned, result.Plan is not null);
     }
 
-    [Fact]
-    public void Light_tenants_leave_a_node_that_one_key_has_saturated_for_long()
-    {
-        var input = Saturated(Input((segment, _) => segment switch { 0 => 970, < 10 => 3, _ => 20 }));
-        var episodes = new EpisodeLog([new("n1", IsNode: true, null, ClusterCase.Now) { Seconds = 1800 }]);
-
-        var plan = Planner.Run(input with { Episodes = episodes }, Options).Plan;
-
-        Assert.Equal(Enumerable.Range(1, 9), plan?.Moves.Select(move => (int)move.Segment.Value).Order());
-    }
-
     [Theory]
     [InlineData(5, 1)]
     [InlineData(100, 1.5)]

@@ -114,6 +114,32 @@ public sealed class PlanJobTests : IDisposable
     }
 
     [Fact]
+    public async Task After_a_restart_a_proposed_plan_is_judged_by_a_new_forecast_and_not_by_the_restored_one()
+    {
+        var plan = PlanWorld.Of("possible peak", 0);
+        await world.ProposeAsync(plan);
+        await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start), default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start), default);
+        await SaveForecastAsync((_, _) => 0.1f);
+        await world.Forecasts.LoadAsync(default);
+        using var job = world.Job();
+        await world.Scores.RefreshAsync(default);
+
+        await job.PollAsync(default);
+
+        var waiting = await world.FindAsync(plan);
+        Assert.Equal(PlanState.Proposed, waiting.State);
+        Assert.Empty(await world.Check.FailuresAsync(waiting, default));
+
+        await SaveForecastAsync((_, _) => 0.1f);
+        await world.Scores.RefreshAsync(default);
+        await job.PollAsync(default);
+
+        Assert.Equal(PlanState.Stale, (await world.FindAsync(plan)).State);
+    }
+
+    [Fact]
     public async Task A_missed_promise_is_found_however_many_plans_followed_it()
     {
         var plans = new PlanStore(world.Database, new() { MaxListed = 1 }, world.Audit, world.Fleet, world.Patterns);
