@@ -89,9 +89,7 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
 
     private bool TryMove(Subject source, Objective? ceilings)
     {
-        // A copy takes CPU, so a full node gets not even an idle segment.
-        var targets = Array.FindAll(TargetsFor(source), shard => !IsLeaderFull(shard));
-        var best = default(Candidate);
+        var (targets, best) = (TargetsFor(source), default(Candidate));
         foreach (var (moves, relief) in candidates.Of(Current, source, targets))
         {
             // No target improves on the mere removal.
@@ -262,8 +260,9 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     private bool IsLeaderFull(int shard) =>
         search.Current.LeaderOf(shard) is >= 0 and var node && Current.IsFull(search.Model.Resources[node][0]);
 
-    private int[] TargetsFor(Subject source) =>
-        Array.FindAll(search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target));
+    // A copy takes CPU, so a full node gets not even an idle segment.
+    private int[] TargetsFor(Subject source) => Array.FindAll(
+        search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target) && !IsLeaderFull(target));
 
     private IEnumerable<Change[]> Placements(Change[] moves, int[] targets, int count) =>
         targets.Where(target => target != moves[0].From && !search.IsSpent)
