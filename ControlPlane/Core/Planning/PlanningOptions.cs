@@ -9,7 +9,10 @@ internal sealed record PlanningOptions
     /// <summary>Maximum bytes that a plan copies.</summary>
     public long MaxBytes { get; init; } = 64L << 30;
 
-    /// <summary>Minimum benefit of a plan: the minutes of overload that it ends, or eases by at least five points.</summary>
+    /// <summary>
+    /// Minimum benefit of a plan: the minutes of overload that it ends, or eases by five points. Less counts on a node that stays
+    /// saturated.
+    /// </summary>
     public double MinGainMinutes { get; init; } = 5;
 
     /// <summary>Scales the price of every move: with 20, a move has to save twice as much harm as with 10.</summary>

@@ -43,6 +43,9 @@ internal sealed class Valuation
     /// <summary>A plan is worth making if this is positive.</summary>
     public double Value => Placement.Changes.IsEmpty ? 0 : Saved - Price - PlanPrice;
 
+    /// <summary>Whether the nodes together serve more than their CPU limits allow.</summary>
+    public bool IsClusterOver => shared.IsClusterOver;
+
     /// <summary>The subjects whose load the changes alter.</summary>
     public IEnumerable<Exposure> Changed => Placement.Model.Subjects.Where(subject => loads[subject.Index] is not null).Select(ExposureOf);
 
@@ -204,7 +207,6 @@ internal sealed class Valuation
         private readonly Exposure?[] exposures = new Exposure?[baseline.Model.Subjects.Length];
         private bool? isClusterOver;
 
-        /// <summary>Whether the nodes together serve more than their CPU limits allow.</summary>
         public bool IsClusterOver => isClusterOver ??= baseline.Model.Resources.Select(node => node[0]).Where(cpu => cpu.IsLimited)
             .Sum(cpu => ExposureOf(cpu).Baseline[0] - cpu.Limit) > 0;
 

@@ -36,6 +36,19 @@ public sealed class SurpriseValueTests
     }
 
     [Theory]
+    [InlineData(400, 0)]
+    [InlineData(1800, 9)]
+    public void Light_tenants_leave_a_node_only_once_one_key_has_saturated_it_for_long(int age, int moves)
+    {
+        var input = Saturated(Input((segment, _) => segment switch { 0 => 970, < 10 => 3, _ => 20 }));
+        var episodes = new EpisodeLog([new("n1", IsNode: true, null, ClusterCase.Now) { Seconds = age }]);
+
+        var plan = Planner.Run(input with { Episodes = episodes }, Options).Plan;
+
+        Assert.Equal(Enumerable.Range(1, moves), plan?.Moves.Select(move => (int)move.Segment.Value).Order().ToArray() ?? []);
+    }
+
+    [Theory]
     [InlineData(5, 1)]
     [InlineData(100, 1.5)]
     public void A_busy_nodes_demand_is_assumed_only_for_the_time_in_which_it_was_saturated(int age, double factor)
