@@ -20,10 +20,13 @@ internal sealed record ClientFigure(string Name, string Unit, Func<ClientFigures
 /// <summary>The figures of clients in the order in which they are shown.</summary>
 internal static class ClientText
 {
+    public static readonly ClientFigure MeanLatency = new("Mean latency", "ms", f => f.MeanMs);
+    public static readonly ClientFigure Errors = new("Errors/s", "rate", f => f.ErrorsPerSecond);
+
     public static readonly IReadOnlyList<ClientFigure> Figures =
     [
-        new("Commands/s", "ops", f => f.CommandsPerSecond), new("Mean latency", "ms", f => f.MeanMs), new("p50", "ms", f => f.P50Ms),
-        new("p99", "ms", f => f.P99Ms), new("Errors/s", "rate", f => f.ErrorsPerSecond),
+        new("Commands/s", "ops", f => f.CommandsPerSecond), MeanLatency, new("p50", "ms", f => f.P50Ms),
+        new("p99", "ms", f => f.P99Ms), Errors,
         new("Evictions/s", "rate", f => f.EvictionsPerSecond), new("Rejected connections/s", "rate", f => f.RejectedPerSecond),
         new("Replication lag", "size", f => f.ReplicationLagBytes), new("Round trip", "ms", f => f.RoundTripMs),
         new("Longest round trip", "ms", f => f.MaxRoundTripMs), new("Hit rate", "percent", f => f.HitRatio),

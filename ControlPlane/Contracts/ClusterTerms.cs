@@ -22,7 +22,6 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     {
         ["segment"] = "slot range",
         ["segments"] = "slot ranges",
-        ["sharding threshold"] = "load limit",
         ["load score"] = "CPU load",
         ["load scores"] = "CPU loads",
         ["leader"] = "primary",
@@ -55,9 +54,6 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";
 
     public string LeaderHeading => Say("Leader");
-
-    /// <summary>The short name of the sharding threshold.</summary>
-    public string Limit => HasPrimaries ? "load limit" : "threshold";
 
     /// <summary>The terms of a cluster that is known by its rows alone.</summary>
     public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes)
@@ -133,6 +129,6 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
         _ => phase.Label(),
     };
 
-    [GeneratedRegex(@"\b(segments?|sharding threshold|load scores?|leaders?|membership|skill)\b", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\b(segments?|load scores?|leaders?|membership|skill)\b", RegexOptions.IgnoreCase)]
     private static partial Regex Term();
 }

@@ -46,7 +46,7 @@ internal static class FindingText
     {
         var (load, limit) = (Load(finding, finding.Before, terms), Value(finding, finding.Limit, terms));
         var note = finding.SubjectKind == SubjectKind.Node ? $"comfort zone {limit}"
-            : terms.HasCapacity ? $"{terms.Limit} {limit}" : $"threshold {Words.Number(finding.Limit)}";
+            : $"threshold {(terms.HasCapacity ? limit : Words.Number(finding.Limit))}";
         if (finding.Basis == FindingBasis.Measured && finding.PeakAt <= now)
         {
             return finding.Measured is { } measured && Math.Abs(measured - finding.Before) >= PlanLimits.Margin

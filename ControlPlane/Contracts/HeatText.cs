@@ -82,11 +82,12 @@ internal static class HeatText
         _ => $"Open {MonitorWindow}, or turn slot statistics on.",
     };
 
-    /// <summary>"64 %"; "about 64 %" or "30 % to 70 %" for an estimate.</summary>
-    public static string Share(HeatCause cause) => cause switch
+    /// <summary>Of the server's CPU capacity: "64 %", or "about 64 %" or "30 % to 70 %" for an estimate.</summary>
+    /// <remarks>A server without a known capacity counts as fully used.</remarks>
+    public static string Share(ServerExplanation server, HeatCause cause) => cause switch
     {
-        { ShareLow: { } low, ShareHigh: { } high } => $"{Words.Percent(low)} to {Words.Percent(high)}",
-        { Share: { } share } => $"{(cause.Measured ? "" : "about ")}{Words.Percent(share)}",
+        { ShareLow: { } low, ShareHigh: { } high } => $"{OfCapacity(server, low)} to {OfCapacity(server, high)}",
+        { Share: { } share } => $"{(cause.Measured ? "" : "about ")}{OfCapacity(server, share)}",
         _ => "",
     };
 
@@ -124,20 +125,20 @@ internal static class HeatText
 
         if (cause.Tied)
         {
-            var tied = server.Causes.Where(other => other.Tied).Take(3).Select(other => $"{other.Summary} ({Share(other)})");
+            var tied = server.Causes.Where(other => other.Tied).Take(3).Select(other => $"{other.Summary} ({Share(server, other)})");
             return $" Main cause: {string.Join(" or ", tied)}.";
         }
 
-        var share = cause.Share is null ? "" : $", with {Share(cause)} of the server's CPU";
+        var share = cause.Share is null ? "" : $", with {Share(server, cause)} of the server's CPU";
         var change = server.Change is null ? "" : $" What changed: {server.Change}.";
         var remedy = withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {Remedy(cause)}" : "";
-        return $" Main cause: {cause.Summary}{share}{Similar(cause, server.Causes)}.{change}{remedy}";
+        return $" Main cause: {cause.Summary}{share}{Similar(server, cause)}.{change}{remedy}";
     }
 
     // Alone, the first of several equal keys would seem to be the whole cause.
-    private static string Similar(HeatCause first, IReadOnlyList<HeatCause> causes)
+    private static string Similar(ServerExplanation server, HeatCause first)
     {
-        var similar = causes.Skip(1)
+        var similar = server.Causes.Skip(1)
             .Where(other => other.Kind == first.Kind && other.Slot is not null && 2 * other.Share >= first.Share)
             .Where(other => first.Since is null || first.RoseWith(other)).ToList();
         if (similar.Count == 0)
@@ -146,8 +147,10 @@ internal static class HeatText
         }
 
         var noun = (first.Kind == CauseKind.Tenant ? "slot" : "key") + (similar.Count > 1 ? "s" : "");
-        return $", and {Show.Word(similar.Count)} similar {noun} with about {Words.Percent(similar.Sum(other => other.Share ?? 0))}";
+        return $", and {Show.Word(similar.Count)} similar {noun} with about {OfCapacity(server, similar.Sum(other => other.Share ?? 0))}";
     }
+
+    private static string OfCapacity(ServerExplanation server, double share) => Words.Percent(share * (server.Utilisation ?? 1));
 
     /// <summary>"CPU 100 millicores (stated), memory 4 GB (maxmemory), network 1.3 GB/s (assumed)".</summary>
     public static string Limits(ServerExplanation server)

@@ -166,7 +166,7 @@ internal sealed record HostSettings(
             derived["Redis:NodeCpuMillicores"] = Text(DemoOptions.ValkeyNodeMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
             (derived["Scaling:Allow"], derived["Scaling:ScaleIn"], derived["Scaling:MaxPrimaries"]) = ("true", "true", "6");
-            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("20", "150");
+            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("45", "130");
         }
     }
 

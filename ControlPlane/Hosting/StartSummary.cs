@@ -65,6 +65,10 @@ internal static class StartSummary
     private static IEnumerable<string> Details(WebApplication app, HostSettings settings)
     {
         yield return $"Redis clients: {ClientAddress(app.Services, settings)}";
+        if (app.Services.GetService<LocalClusterFile>() is not null)
+        {
+            yield return "The nodes need some seconds to start. Wait until the console shows \"Healthy\" before you store a key.";
+        }
 
         var folder = app.Services.GetRequiredService<DataFolder>();
         yield return folder.Postgres is { } database ? $"Data: {database.Name}" : $"Data folder: {folder.Path}";

@@ -35,7 +35,7 @@ public sealed class ActionTests : ConsoleContext
         Assert.Equal(12, page.FindAll("table.grid > tbody > tr").Count);
         Assert.Equal(6, page.FindAll(".dumbbell").Count);
         Assert.Contains("8 candidates ruled out", TextOf(page), StringComparison.Ordinal);
-        Assert.Equal(["Reject", "Edit", "Recompute plan", "Schedule", "Approve"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
+        Assert.Equal(["More", "Edit", "Recompute plan", "Reject", "Schedule", "Approve"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
     }
 
     [Fact]
@@ -43,14 +43,14 @@ public sealed class ActionTests : ConsoleContext
     {
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Approved } };
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Equal(["Reject"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
+        Assert.Equal(["More", "Reject"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
     }
 
     [Fact]
     public void A_viewer_sees_the_plan_but_no_buttons_that_change_it()
     {
         var page = RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Equal(["API request"], page.FindAll(".head-actions button").Select(b => b.TextContent.Trim()));
+        Assert.Equal(["API request", "More"], page.FindAll(".head-actions button").Select(b => b.TextContent.Trim()));
     }
 
     [Fact]
@@ -253,19 +253,19 @@ public sealed class ActionTests : ConsoleContext
     }
 
     [Fact]
-    public async Task The_bar_names_the_window_in_force_and_a_freeze_before_it()
+    public async Task The_plans_page_names_the_window_in_force_and_a_freeze_before_it()
     {
-        Assert.Empty(RenderAs<GlobalBar>("viewer").FindAll(".stat.window"));
+        Assert.Empty(RenderAs<PlansPage>("viewer").FindAll(".window"));
         await SetWindowsAsync(new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(4, 0), new TimeOnly(6, 0), "Europe/Berlin"));
-        Assert.Contains("Maintenance 04:00–06:00", Bar(), StringComparison.Ordinal);
+        Assert.Contains("Maintenance 04:00–06:00", Note(), StringComparison.Ordinal);
         await SetWindowsAsync(new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(3, 0), new TimeOnly(6, 0), "Europe/Berlin"));
-        Assert.Contains("Maintenance until 06:00", Bar(), StringComparison.Ordinal);
+        Assert.Contains("Maintenance until 06:00", Note(), StringComparison.Ordinal);
         await SetWindowsAsync(
             new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(3, 0), new TimeOnly(6, 0), "Europe/Berlin"),
             new WindowRule("sale", WindowKind.Freeze, true, [], new TimeOnly(2, 0), new TimeOnly(5, 0), "Europe/Berlin"));
-        Assert.Contains("Frozen until 05:00", Bar(), StringComparison.Ordinal);
+        Assert.Contains("Frozen until 05:00", Note(), StringComparison.Ordinal);
 
-        string Bar() => TextOf(RenderAs<GlobalBar>("viewer"));
+        string Note() => TextOf(RenderAs<WindowNote>("viewer"));
         Task SetWindowsAsync(params WindowRule[] windows) => Settings.SaveAsync(Settings.Values with { Windows = windows }, null, "root", "", default);
     }
 
@@ -311,15 +311,20 @@ public sealed class ActionTests : ConsoleContext
     public void A_viewer_cannot_halt() => Assert.Equal("", TextOf(RenderAs<HaltControl>("viewer")).Trim());
 
     [Fact]
-    public void The_menu_lists_only_pages_that_exist_and_those_of_administrators_only_for_them()
+    public void Nine_entries_lead_to_every_page()
     {
-        string[] Links(string role) => [.. RenderAs<SideMenu>(role).FindAll("a").Select(a => a.GetAttribute("href")!)];
-        Assert.Equal(SiteMap.For(administrator: false, FleetControls.OwnNodes).Select(p => p.Url), Links("viewer"));
-        Assert.Equal(SiteMap.Pages.Select(p => p.Url).Where(url => url != Urls.Doctor), Links("administrator"));
-        Assert.DoesNotContain(Urls.Access, Links("operator"));
         var routes = typeof(OverviewPage).Assembly.GetTypes().SelectMany(t => t.GetCustomAttributes(typeof(RouteAttribute), false).Cast<RouteAttribute>()).Select(r => r.Template);
-        Assert.All(SiteMap.Pages, p => Assert.Contains(Urls.Rooted(p.Url), routes));
+
+        Assert.Equal(9, RenderAs<SideMenu>("viewer").FindAll("a").Count);
+        Assert.All(SiteMap.Pages.Where(p => !p.IsExternal), p => Assert.Contains(Urls.Rooted(p.Url), routes));
+        Assert.Equal(["Plans", "Overview"], ((string[])["plans/abcd/what-if", ""]).Select(path => SiteMap.SectionOf(path)?.Title));
     }
+
+    [Theory]
+    [InlineData("operator", new[] { Urls.Instances })]
+    [InlineData("administrator", new[] { Urls.Access, Urls.Instances })]
+    public void A_page_links_to_the_others_of_its_section_that_the_role_may_see(string role, string[] links) => Assert.Equal(
+        links, RenderAs<ControlPlane.Dashboard.Pages.Settings.SettingsPage>(role).FindAll(".section-pages a").Select(a => a.GetAttribute("href")));
 
     [Fact]
     public void A_change_in_the_cluster_reaches_the_page_without_a_reload()

@@ -15,6 +15,7 @@ public sealed class EventsTests : ConsoleContext
     [Fact]
     public void An_empty_calendar_says_so_and_offers_a_viewer_nothing_to_press()
     {
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/events?view=month");
         var page = RenderAs<EventsPage>("viewer");
 
         Assert.Contains("No upcoming events", TextOf(page), StringComparison.Ordinal);
@@ -27,13 +28,15 @@ public sealed class EventsTests : ConsoleContext
     {
         Events.Events.Add(Sale);
         Events.Proposals.Add(new EventProposalView(3, "daily 00:20", 140, "all", 1.5, 6, 7, "open", Cluster.Now));
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/events?view=month");
         var page = RenderAs<EventsPage>("operator");
 
         var text = System.Text.RegularExpressions.Regex.Replace(TextOf(page), "\\s+", " ");
         Assert.Contains("Next: Flash sale, 09:10, load × 2.4 on 4 segments. 1 detected event needs review.", text, StringComparison.Ordinal);
         Assert.Equal(6, page.FindAll("button.cal-mark.recurring").Count);
         Assert.All(page.FindAll("button.cal-mark.recurring"), m => Assert.Equal("Flash sale × 2.4", m.TextContent));
-        Assert.Equal(42, page.FindAll(".cal-mark.learned").Count);
+        Assert.Equal("Every day: Detected × 1.5", page.Find("#daily").TextContent);
+        Assert.Empty(page.FindAll(".cal-mark.learned"));
         Assert.Equal("Flash sale", page.Find(".stack h2").TextContent);
         Assert.Single(page.FindAll(".cal-day.today"));
     }

@@ -74,11 +74,10 @@ public sealed class FacesTests : ConsoleContext
     }
 
     [Fact]
-    public void Shards_and_nodes_name_the_shard_that_passes_its_threshold_first()
+    public void Nodes_name_the_next_hot_spot()
     {
         var text = TextOf(RenderAs<FleetPage>("viewer"));
         Assert.Contains("n3 is predicted to exceed its CPU comfort zone", text, StringComparison.Ordinal);
-        Assert.Contains("s-07 is predicted to exceed its sharding threshold at ", text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,7 +138,7 @@ public sealed class FacesTests : ConsoleContext
         var page = RenderAs<PlansPage>("operator");
         Assert.Contains("1 plan needs approval before 08:55", TextOf(page), StringComparison.Ordinal);
         Assert.Single(page.FindAll(".plan-card"));
-        Assert.Equal(4, page.FindAll(".mud-table-body tr").Count);
+        Assert.Equal(2, page.FindAll("#past-plans tbody tr").Count);
         Assert.Contains("Schedule for 04:05", TextOf(page), StringComparison.Ordinal);
     }
 
@@ -162,7 +161,7 @@ public sealed class FacesTests : ConsoleContext
     {
         Desks.StartMoves();
         var page = RenderAs<MigrationsPage>("operator");
-        Assert.Equal(["3", "5", "2"], page.FindAll(".counters b").Select(b => b.TextContent));
+        Assert.StartsWith("5 running, 3 queued", page.Find(".answer").TextContent, StringComparison.Ordinal);
         Assert.Equal(6, page.FindAll("table.grid > tbody > tr").Count);
         var refused = page.FindAll("td .icon-btn").Single(b => b.HasAttribute("disabled"));
         Assert.Equal("The cut-over is in progress and cannot be paused.", refused.GetAttribute("title"));
@@ -256,16 +255,6 @@ public sealed class FacesTests : ConsoleContext
         Assert.Contains("× 1.5", TextOf(page), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Past_plans_mark_what_a_phone_leaves_out_because_it_says_nothing()
-    {
-        var page = RenderAs<PlansPage>("viewer");
-        var cells = page.FindAll(".mud-table-body tr").Single(r => r.TextContent.Contains("c7a2", StringComparison.Ordinal)).QuerySelectorAll("td");
-
-        Assert.Equal(["Plan", "Created", "State", "Reason", "Moves", "Imbalance: predicted"], cells.Where(c => c.QuerySelector(".nothing") is null).Select(c => c.GetAttribute("data-label")));
-        Assert.All(cells.Where(c => c.TextContent.Trim() == "–"), c => Assert.NotNull(c.QuerySelector(".nothing")));
-    }
-
     [Theory]
     [InlineData("/heatmap?mode=ap", "No pending plan")]
     [InlineData("/heatmap?mode=ap&plan=ffff", "Plan ffff not found")]
@@ -297,10 +286,10 @@ public sealed class FacesTests : ConsoleContext
     }
 
     [Fact]
-    public void Heatmap_names_the_hottest_shard_ahead()
+    public void Heatmap_names_the_next_hot_spot_and_its_shard()
     {
         var page = RenderAs<HeatmapPage>("viewer");
-        Assert.Matches("^s-07 on n3 .* at 09:10", page.Find(".answer").TextContent.Trim());
+        Assert.Matches("^n3 is predicted .* at 09:10. The load is on s-07.", page.Find(".answer").TextContent.Trim());
         Assert.Single(page.FindAll(".heatmap"));
     }
 

@@ -46,7 +46,8 @@ public sealed class FirstDayTests : ConsoleContext
 
         Assert.Contains("10.0.0.1:6379 returns 40 errors a second", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(["Commands/s", "Mean latency", "Errors/s"], page.FindAll("#clients th.num").Select(head => head.TextContent));
-        Assert.Equal([1, 1, 1], page.FindComponents<Chart>().Select(chart => chart.Instance.Model!.Spans.Count));
+        Assert.Equal("Errors/s", page.Find("#client-chart h2").TextContent);
+        Assert.Single(page.FindComponent<Chart>().Instance.Model!.Spans);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class HealthTests : ConsoleContext
     [Fact]
     public void A_healthy_cluster_is_green()
     {
-        Assert.Equal("Healthy", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.ok)").TextContent);
+        Assert.Equal("Healthy", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.ok) b").TextContent);
         Assert.Equal("Healthy", RenderAs<OverviewPage>("viewer").Find(".figure:first-child .value.ok").TextContent);
     }
 
@@ -38,7 +38,7 @@ public sealed class HealthTests : ConsoleContext
     {
         Cluster.Shape = s => s with { Status = ClusterStatus.Down, StartingUntil = s.Now.AddMinutes(5) };
 
-        Assert.Equal("Starting", RenderAs<GlobalBar>("viewer").Find(".health:not(:has(.err))").TextContent);
+        Assert.Equal("Starting", RenderAs<GlobalBar>("viewer").Find(".health:not(:has(.err)) b").TextContent);
         Assert.Empty(RenderAs<BannerLine>("viewer").FindAll(".banner.err, .banner.warn"));
     }
 
@@ -56,7 +56,7 @@ public sealed class HealthTests : ConsoleContext
     {
         Cluster.Shape = s => s with { Status = ClusterStatus.Degraded, StatusReason = "n3", NodesDown = 1, ShardsUnderReplicated = 4 };
 
-        Assert.Equal("Degraded", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.warn)").TextContent);
+        Assert.Equal("Degraded", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.warn) b").TextContent);
         Assert.Contains("1 node down, 4 shards under-replicated", TextOf(RenderAs<OverviewPage>("viewer")), StringComparison.Ordinal);
         Assert.Equal("The cluster is degraded.", RenderAs<BannerLine>("viewer").Find(".banner.warn b").TextContent);
     }

@@ -19,6 +19,7 @@ public sealed partial class HeatmapHotSpotTests : ConsoleContext
         map.Mode = JSRuntimeMode.Loose;
         var address = Services.GetRequiredService<NavigationManager>();
         address.NavigateTo("/heatmap");
+        Cluster.ShapeNode = node => node with { Dimensions = [] };
         var page = RenderAs<HeatmapPage>("viewer");
         string[] Peaks(JsonElement labels) =>
         [

@@ -17,7 +17,7 @@ public sealed class HelpTests : ConsoleContext
 
         var page = RenderAs<ConceptsPage>("viewer");
 
-        Assert.Equal(Urls.Concepts, RenderAs<GlobalBar>("viewer").Find("a.help").GetAttribute("href"));
+        Assert.Equal(Urls.Concepts, RenderAs<SideMenu>("viewer").Find("a[title=Help]").GetAttribute("href"));
         Assert.Contains("comfort zone", terms);
         Assert.Empty(terms.Except(page.FindAll("td:first-child").Select(cell => cell.TextContent)));
         Assert.Single(page.FindAll("h1"));
@@ -51,10 +51,9 @@ public sealed class HelpTests : ConsoleContext
     }
 
     [Fact]
-    public void Jobs_are_in_an_administrators_account_menu_only()
+    public void Jobs_are_in_an_administrators_help_only()
     {
-        Assert.Single(RenderAs<GlobalBar>("administrator").FindAll(".menu a[href=jobs]"));
-        Assert.Empty(RenderAs<GlobalBar>("operator").FindAll("a[href=jobs]"));
-        Assert.Empty(RenderAs<SideMenu>("administrator").FindAll("a[href=jobs]"));
+        Assert.Single(RenderAs<ConceptsPage>("administrator").FindAll("a[href=jobs][target=_top]"));
+        Assert.Empty(RenderAs<ConceptsPage>("operator").FindAll("a[href=jobs]"));
     }
 }

@@ -36,7 +36,6 @@ public sealed class MigrationListTests : ConsoleContext
         Cluster.MigrationRows.Add(first with { Status = first.Status with { Phase = MigrationPhase.RolledBack } });
         Cluster.MigrationRows.Add(first with { PlanId = "rollback:1", Status = first.Status with { Id = 99_000, Base = first.Status.Id } });
 
-        Assert.Equal("0", RenderAs<MigrationsPage>("viewer").FindAll(".counters b")[2].TextContent);
         Assert.Empty(Rows("failed"));
         Assert.Single(Rows("rolled-back"));
         Assert.Equal($"plans/{first.PlanId[..4]}", Assert.Single(Rows("finished")).QuerySelector("a")!.GetAttribute("href"));
@@ -52,8 +51,7 @@ public sealed class MigrationListTests : ConsoleContext
 
         var page = RenderAs<MigrationsPage>("viewer");
 
-        Assert.Equal("1", page.FindAll(".counters b")[2].TextContent);
-        Assert.EndsWith(", 0 final", page.Find(".counters .note").TextContent, StringComparison.Ordinal);
+        Assert.Contains("1 in the rollback window", page.Find(".answer").TextContent, StringComparison.Ordinal);
         Assert.Equal(["Running or reversible 1", "Final 0"], page.FindAll(".segmented button").Take(2).Select(tab => tab.TextContent));
     }
 

@@ -90,5 +90,5 @@ public sealed class PatternsTests : ConsoleContext
     }
 
     [Fact]
-    public void It_is_in_the_menu() => Assert.Contains(SiteMap.Pages, p => p is { Url: Urls.Patterns, Group: "Monitor" });
+    public void It_is_in_the_menu() => Assert.Contains(SiteMap.Pages, p => p.Url == Urls.Patterns);
 }

@@ -1,5 +1,7 @@
 using Bunit;
+using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
+using ShardConsole.Components.Fakes;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
 using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
@@ -27,30 +29,33 @@ public sealed class PlanListTests : ConsoleContext
     }
 
     [Fact]
-    public void A_past_plan_marks_what_came_worse_than_it_promised()
+    public void A_plan_that_ran_shows_the_result_that_its_own_page_has()
     {
-        Desks.Plans[1] = Desks.Plans[1] with { BalanceAfter = 1.29, PeakAfter = 0.6, Came = new PlanAftermath(Cluster.Now.AddDays(-2), Cluster.Now.AddDays(-1), 0.61, 1.78, 0) };
+        var applied = Cluster.Now.AddHours(-3);
+        Desks.Plans[1] = Desks.Plans[1] with { HotSpots = [new(PlanHotSpot.Node, "n3", 1.2, 0.5, 0.7)] };
+        Services.GetRequiredService<FakeTimelines>()["n3"] =
+            new PlanTimeline([new(applied.AddHours(1), TimeSpan.FromMinutes(5), Without: 1.18, With: 0.48)], [], applied);
+
         var row = RenderAs<PlansPage>("viewer").FindAll("tbody tr").Single(r => r.TextContent.Contains("5b90", StringComparison.Ordinal));
 
-        Assert.Equal("▲ 1.78, worse than predicted", Assert.Single(row.QuerySelectorAll(".warn")).TextContent);
-        Assert.Contains("61\u00A0%", row.TextContent, StringComparison.Ordinal);
+        Assert.Equal(
+            "n3 stayed within its comfort zone. Without this plan it would have reached 118\u00A0%", row.QuerySelector(".result")!.TextContent);
     }
 
     [Fact]
-    public void Looks_in_a_row_that_found_the_same_are_listed_once()
+    public void Proposals_that_never_ran_fold_into_one_line()
     {
-        var nothing = Desks.Plans.Single(p => p.State == PlanState.NothingToDo);
-        Desks.Plans.Remove(nothing);
-        Desks.Plans.AddRange(Enumerable.Range(1, 3).Select(i => nothing with
-        {
-            Id = $"aaa{i}" + new string('0', 60), MadeAt = Cluster.Now.AddMinutes(-5 * i), Headline = "No move helps s-11.",
-            Reason = $"Nothing to do: s-11 is predicted to reach {1190 + i} mcore at 09:20, threshold 840 passed from 08:55 for 120 minutes, but no move helps (segment 164: it is too hot for any shard).",
-        }));
+        var first = Desks.Plans[0];
+        Desks.Plans.Clear();
+        Desks.Plans.AddRange(Enumerable.Range(1, 3).Select(i =>
+            first with { Id = $"aaa{i}", State = i == 1 ? PlanState.Rejected : PlanState.Expired, ReplacedBy = i == 1 ? null : "bbbb" }));
+        Desks.Plans.Add(first with { State = PlanState.NothingToDo, MadeAt = Cluster.Now, Reason = "No move helps s-11." });
 
         var page = RenderAs<PlansPage>("viewer");
 
-        Assert.Equal("No move helps s-11", page.FindAll("tbody tr").Single(r => r.TextContent.Contains("aaa", StringComparison.Ordinal)).QuerySelector(".why")!.TextContent.Trim());
-        Assert.Contains("2 planner runs", TextOf(page), StringComparison.Ordinal);
+        Assert.Empty(page.FindAll("tbody tr"));
+        Assert.Equal("3 proposals did not run: 2 replaced, 1 rejected", page.Find("#lapsed-plans summary").TextContent.Replace('\u00A0', ' '));
+        Assert.Equal("No move helps s-11.", page.Find("#nothing-to-do p").TextContent);
     }
 
     [Fact]

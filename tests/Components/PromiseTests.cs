@@ -36,10 +36,11 @@ public sealed class PromiseTests : ConsoleContext
     {
         Desks.Plans[1] = Desks.Plans[1] with { Promise = Missed };
         Desks.Plans[3] = Desks.Plans[3] with { Promise = Missed with { Verdict = PromiseVerdict.Kept } };
+        Desks.Plans[4] = Desks.Plans[4] with { Promise = Missed with { Verdict = PromiseVerdict.Unknown } };
 
         var card = RenderAs<PromisesCard>("viewer");
 
-        Assert.Contains("kept by 1 of the last 2 measured plans", TextOf(card), StringComparison.Ordinal);
+        Assert.Contains("1 missed, 1 kept, 1 unknown", TextOf(card), StringComparison.Ordinal);
         Assert.Equal(["Missed", "<b>n1", "71 %", "70 %", "93 %"], Cells(card, "tbody tr:first-child td").Skip(2));
     }
 

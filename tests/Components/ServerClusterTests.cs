@@ -58,7 +58,7 @@ public sealed class ServerClusterTests : ConsoleContext
     [Fact]
     public void Pages_that_do_not_apply_leave_the_menu_and_say_why()
     {
-        var links = At<SideMenu>("/").FindAll("a").Select(a => a.GetAttribute("href")).ToList();
+        var links = At<FleetPage>("/fleet").FindAll(".section-pages a").Select(a => a.GetAttribute("href")).ToList();
 
         Assert.Contains(Urls.Doctor, links);
         Assert.DoesNotContain(Urls.Integrity, links);
@@ -88,7 +88,7 @@ public sealed class ServerClusterTests : ConsoleContext
 
         Shows(At<OverviewPage>("/"), "refused the connection");
         Shows(At<BannerLine>("/"), "refused the connection");
-        Shows(At<Bell>("/"), "refused the connection");
+        Shows(At<GlobalBar>("/"), "1 alert");
     }
 
     [Fact]

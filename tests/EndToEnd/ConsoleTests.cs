@@ -209,17 +209,17 @@ public sealed class ConsoleTests
         await Assertions.Expect(warning).ToBeHiddenAsync();
     }
 
-    // Keys without Ctrl can be switched off, and on again by the button that lists them.
+    // Keys without Ctrl can be switched off, and on again by the menu item that lists them.
     private static async Task UseKeysAsync(IPage page)
     {
         var list = page.Locator(".mud-dialog .keys");
         var singles = page.Locator(".keys-switch input");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" }).ClickAsync();
+        await OpenKeysAsync(page);
         await singles.UncheckAsync();
         await page.Locator(".mud-dialog .btn").ClickAsync();
         await Assertions.Expect(list).ToHaveCountAsync(0);
         await page.Keyboard.PressAsync("?");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" }).ClickAsync();
+        await OpenKeysAsync(page);
         await Assertions.Expect(list).ToHaveCountAsync(1);
         await Assertions.Expect(singles).Not.ToBeCheckedAsync();
         await singles.CheckAsync();
@@ -231,12 +231,18 @@ public sealed class ConsoleTests
         await Assertions.Expect(list).ToHaveCountAsync(0);
 
         // Closed, a dialog gives the focus back to the button that opened it.
-        var opener = page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" });
+        var opener = page.GetByRole(AriaRole.Button, new() { Name = "API request" });
         await opener.FocusAsync();
         await page.Keyboard.PressAsync("Enter");
-        await Assertions.Expect(list).ToHaveCountAsync(1);
+        await Assertions.Expect(page.Locator(".mud-dialog")).ToHaveCountAsync(1);
         await page.Keyboard.PressAsync("Escape");
         await Assertions.Expect(opener).ToBeFocusedAsync();
+    }
+
+    private static async Task OpenKeysAsync(IPage page)
+    {
+        await page.Locator("button.avatar").ClickAsync();
+        await page.GetByRole(AriaRole.Menuitem, new() { Name = "Keyboard shortcuts" }).ClickAsync();
     }
 
     private static Task SendAsync(IPage page, string method, string path, object body) => page.EvaluateAsync(
@@ -304,13 +310,23 @@ public sealed class ConsoleTests
     private static async Task WalkAsync(IPage page, string site, string replay)
     {
         var pictures = Directory.CreateDirectory(Path.Combine(new DirectoryInfo(AppContext.BaseDirectory).Parent!.Parent!.Parent!.FullName, "screenshots"));
-        var links = await page.Locator(".side-nav a").EvaluateAllAsync<string[]>("links => links.map(a => a.pathname)");
-        Assert.True(links.Length >= 10, $"The menu has {links.Length} pages.");
+        var links = new List<string>();
+        foreach (var entry in await page.Locator(".side-nav a").AllAsync())
+        {
+            await entry.ClickAsync();
+            await Assertions.Expect(entry).ToHaveAttributeAsync("aria-current", "true");
+            var title = await entry.GetAttributeAsync("title");
+            await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync(title == "Help" ? "Concepts" : title!);
+            links.Add(new Uri(page.Url).AbsolutePath);
+            links.AddRange(await page.Locator(".section-pages a:not([target])").EvaluateAllAsync<string[]>("all => all.map(a => a.pathname)"));
+        }
+
+        Assert.Equal(20, links.Count);
         await page.GotoAsync(site + "/plans");
         var plan = "/" + await page.Locator("a[href^='plans/']").First.GetAttributeAsync("href");
         string[] all =
         [
-            .. links, plan!, "/what-if", replay, "/fleet?view=shards", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",
+            .. links, plan!, replay, "/fleet?view=shards", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",
         ];
         var faults = new List<string>();
         var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json", new() { Timeout = Guard })).JsonAsync())!.Value;

@@ -14,7 +14,7 @@ internal static partial class DemoStory
         await Assertions.Expect(page.Locator(".tour")).ToHaveAttributeAsync("data-stage", "PlanWaiting");
         await Assertions.Expect(page.Locator("[data-tour~=hot-spot]")).ToBeInViewportAsync();
         await Assertions.Expect(page.Locator("[data-tour~=plan]").First).ToBeInViewportAsync();
-        Assert.Equal(4, (await GetAsync(page, site, "cluster")).GetProperty("clockFactor").GetDouble());
+        Assert.Equal(2, (await GetAsync(page, site, "cluster")).GetProperty("clockFactor").GetDouble());
         Assert.Equal(60, (await GetAsync(page, site, "limits")).GetProperty("retainSeconds").GetInt32());
 
         await page.Locator(".tour a").ClickAsync();
@@ -42,6 +42,6 @@ internal static partial class DemoStory
     private static async Task<JsonElement> GetAsync(IPage page, string site, string route) =>
         (await (await page.APIRequest.GetAsync($"{site}/api/v1/{route}")).JsonAsync())!.Value;
 
-    [GeneratedRegex("AtPeak|PeakPassed|Comparing|Ended")]
+    [GeneratedRegex("SaleOpen|Measured|Ended")]
     private static partial Regex FromThePeakOn();
 }

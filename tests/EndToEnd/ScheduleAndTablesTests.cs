@@ -102,7 +102,8 @@ public sealed class ScheduleAndTablesTests
         var scheduled = await page.EvaluateAsync<string>("async (id) => (await (await fetch(`/api/v1/plans/${id}`)).json()).summary.startAt", plan);
         Assert.Equal(dragged + 10, DateTimeOffset.Parse(scheduled, CultureInfo.InvariantCulture).ToUnixTimeSeconds() / 60);
 
-        await page.GetByRole(AriaRole.Button, new() { Name = "Undo schedule" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "More", Exact = true }).ClickAsync();
+        await page.GetByRole(AriaRole.Menuitem, new() { Name = "Undo schedule" }).ClickAsync();
         await Assertions.Expect(slider).ToBeVisibleAsync();
     }
 

@@ -38,6 +38,7 @@ public sealed class TerminalStartTests
                 Console at http://127.0.0.1:\d+
                 First sign-in .*/welcome#code=\w+
                 Redis clients: 127.0.0.1:(\d+), in cluster mode
+                The nodes need some seconds to start\. Wait until .*
                 Data folder: {Regex.Escape(folder)}
                 Log: problems only.*
                 Press Ctrl\+C to stop.

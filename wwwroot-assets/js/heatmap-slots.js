@@ -20,8 +20,7 @@ export function cpuText({ capacity }, millicores) {
 }
 
 export function limitName(marks) {
-  if (marks.rows === "Nodes") return "comfort zone";
-  return marks.hasPrimaries ? "load limit" : "threshold";
+  return marks.rows === "Nodes" || marks.hasPrimaries ? "comfort zone" : "sharding threshold";
 }
 
 // Where the values of a column come from.

@@ -33,7 +33,7 @@ internal static class ExplainCommand
         ]);
         print.Table(
             ["SHARE", "REASON"],
-            server.Causes.Select(cause => new Cell[] { HeatText.Share(cause), $"{cause.Summary}. {cause.Remedy}".TrimEnd() }));
+            server.Causes.Select(c => new Cell[] { HeatText.Share(server, c), $"{c.Summary}. {c.Remedy}".TrimEnd() }));
         if (server.Memory is { } memory)
         {
             print.Table(

@@ -9,6 +9,8 @@ namespace ShardConsole.ControlPlane.Cli.Operator;
 /// <summary>"status": the cluster's health, also as the exit code.</summary>
 internal static class StatusCommand
 {
+    private const int MaxHotSpots = 5;
+
     public static Command Create(Func<CommandHost> host)
     {
         var verb = new Verb(
@@ -28,6 +30,7 @@ internal static class StatusCommand
             ClusterStatus.Degraded => (ExitCodes.Degraded, Color.Yellow),
             _ => (ExitCodes.Down, Color.Red),
         };
+        var hot = run.Print.IsJson ? [] : await HotSpotsAsync(run, cluster.Now);
         run.Print.Result(json, () => run.Print.Fields(
         [
             ("Cluster", cluster.Name + (cluster.Simulated ? " (simulated)" : "")),
@@ -46,10 +49,26 @@ internal static class StatusCommand
                 : $"from the forecast{(cluster.YoungForecast is { } young ? $". {young}" : "")}"),
             ("History", cluster.HistoryEstimated),
             ("Time", cluster.Now),
+            .. hot.Select(text => ("Hot spot", new Cell(text, Color.Yellow))),
             .. cluster.OpenIncidents.Select(title => ("Incident", new Cell(title, Color.Yellow))),
             .. cluster.Alerts.Select(alert => ("Alert", new Cell($"{alert.Title}. {alert.Detail}", Color.Yellow))),
         ]));
         return exitCode;
+    }
+
+    private static async Task<List<string>> HotSpotsAsync(Invocation run, DateTimeOffset now)
+    {
+        try
+        {
+            var heat = new HotSpots((await run.GetAsync("nodes")).Read<NodeRow[]>(), (await run.GetAsync("shards")).Read<ShardRow[]>());
+            return [.. heat.Hot.Take(MaxHotSpots).Select(new HotSpotText(now, at => $"{(Cell)at}").Overload)];
+        }
+        catch (RemoteException e)
+        {
+            // The status and its exit code must not depend on the key's other scopes.
+            run.Print.Note($"The hot spots are left out. {e.Message}");
+            return [];
+        }
     }
 
     private static async Task<WaitState> PollAsync(Invocation run)

@@ -24,14 +24,17 @@ internal static class TopologyCommands
             var nodes = (await run.GetAsync("nodes")).Read<NodeRow[]>();
             var terms = ClusterTerms.Of(nodes);
             var isBrief = terms.HasPrimaries && run.Print.IsTerminal;
-            Cell Load(double millicores) => isBrief ? Show.Percent(millicores / terms.Capacity) : Cell.Load(millicores);
+            Cell Load(ShardRow shard, double millicores) => isBrief
+                ? Show.Percent(millicores / nodes.FirstOrDefault(n => n.Leads.Contains(shard.Id))?.Capacity.CpuMillicores ?? double.NaN)
+                : Cell.Load(millicores);
 
-            // An address names its shard, and all share one limit. The other columns fit into 80 characters.
+            // An address names its shard. The other columns fit into 80 characters.
             T[] Shown<T>(T[] row) => isBrief ? [.. row[1..^2], row[^1]] : row;
             string[] columns =
                 ["SHARD", terms.LeaderHeading.ToUpperInvariant(), "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"];
-            run.Print.Result(
-                shards, () => run.Print.Table(Shown(columns), shards.Read<ShardRow[]>().Select(s => Shown(Row(s, nodes, Load)))));
+            var rows = shards.Read<ShardRow[]>();
+            var judged = rows.Select(new HotSpots(nodes, rows).Judged);
+            run.Print.Result(shards, () => run.Print.Table(Shown(columns), judged.Select(s => Shown(Row(s, nodes, Load)))));
             return ExitCodes.Ok;
         });
 
@@ -55,7 +58,7 @@ internal static class TopologyCommands
         Cell Utilisation(double? ratio) => new(Show.Percent(ratio ?? double.NaN), ratio > cpu?.ComfortZone ? Color.Yellow : null);
     }
 
-    private static Cell[] Row(ShardRow shard, NodeRow[] nodes, Func<double, Cell> load)
+    private static Cell[] Row(ShardRow shard, NodeRow[] nodes, Func<ShardRow, double, Cell> load)
     {
         var up = nodes.Where(node => node.State == NodeHealth.Alive && shard.Replicas.Contains(node.Id)).ToList();
         return
@@ -66,9 +69,9 @@ internal static class TopologyCommands
             shard.SlotCount,
             shard.Keys,
             Show.Bytes(shard.DataBytes),
-            load(shard.Now) with { Color = shard.Now > shard.Threshold ? Color.Red : null },
-            load(shard.Peak) with { Color = shard.Peak > shard.Threshold ? Color.Yellow : null },
-            load(shard.Threshold),
+            load(shard, shard.Now) with { Color = shard.Now > shard.Threshold ? Color.Yellow : null },
+            load(shard, shard.Peak) with { Color = shard.CrossesAt is not null ? Color.Yellow : null },
+            load(shard, shard.Threshold),
             shard.CrossesAt,
         ];
     }

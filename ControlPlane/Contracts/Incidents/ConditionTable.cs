@@ -277,7 +277,7 @@ internal static class ConditionTable
         clearMinutes: 15);
 
     public static readonly ConditionRule SkillLost = Row("skill-lost", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 1800, "the forecast is worse than the previous-day baseline", "Check the Forecast quality page.",
+        holdSeconds: 1800, "the forecast is worse than the previous-day baseline", "Check the Forecast page.",
         consequence: Consequence.None, clearMinutes: 0);
 
     public static readonly ConditionRule ForecastStale = Row("forecast-stale", CauseGroup.Other, ClientHarm.None,

@@ -44,7 +44,7 @@ internal sealed record Incident(long Id, CauseGroup Group, DateTimeOffset Opened
     /// <summary>The kind of its leading condition.</summary>
     public string Kind => Lead.Kind;
 
-    public string Title => IncidentText.Title(Lead.Title, Lead.Subject, Current.Select(condition => condition.Subject));
+    public string Title => IncidentText.Title(Lead.PresentTitle, Lead.Subject, Current.Select(condition => condition.Subject));
 
     public string Detail => IncidentText.Detail(this, Lead);
 
@@ -77,6 +77,12 @@ internal sealed record Incident(long Id, CauseGroup Group, DateTimeOffset Opened
 
     /// <summary>It is open only in case a condition returns.</summary>
     internal bool IsRecovering => ResolvedAt is null && Active.All(condition => condition.GoneAt is not null);
+
+    /// <summary>When its conditions were last seen; null while one holds.</summary>
+    internal DateTimeOffset? OverAt => ResolvedAt ?? (IsRecovering ? Conditions.Max(c => c.EndedAt ?? c.GoneAt) : null);
+
+    /// <summary>A plan waited, and no server was affected.</summary>
+    internal bool IsAboutPlan => Conditions.All(condition => condition.Kind == ConditionTable.PlanWaiting.Kind);
 
     internal IncidentCondition Lead => Current.First();
 }
@@ -119,4 +125,8 @@ internal sealed record IncidentCondition(
     public string Progress { get; init; } = "";
 
     public string Remedy => ConditionTable.Of(Kind).Remedy;
+
+    /// <summary>A plan that has left its queue must not go on asking for approval.</summary>
+    internal string PresentTitle =>
+        Kind == ConditionTable.PlanWaiting.Kind && (EndedAt ?? GoneAt) is not null ? "A plan was waiting for an operator" : Title;
 }

@@ -46,8 +46,9 @@ internal static class IncidentText
     public static string Happened(Incident incident)
     {
         var (origin, worst) = (incident.Origin, incident.Conditions.MaxBy(condition => condition.Severity)!);
-        var title = Title(origin.Title, origin.Subject, incident.Servers);
-        return Join($"{title}.", origin.Evidence, worst.Severity > origin.Severity ? $"Also: {worst.Title}." : "", Recurrence(incident));
+        var title = Title(origin.PresentTitle, origin.Subject, incident.Servers);
+        var evidence = origin.PresentTitle == origin.Title ? origin.Evidence : "";
+        return Join($"{title}.", evidence, worst.Severity > origin.Severity ? $"Also: {worst.Title}." : "", Recurrence(incident));
     }
 
     /// <summary>Empty if no condition has a cause.</summary>

@@ -121,9 +121,15 @@ internal sealed record IncidentReport(
         .FirstOrDefault(cause => cause.Length > 0) ?? "No further cause is known.";
 
     /// <summary>The causes in words, each with its size or its share of the CPU.</summary>
-    internal IReadOnlyList<string> Causes => Incident.Group == CauseGroup.Memory
-        ? [.. (Why?.Memory?.Causes ?? []).Select(c => $"{MemoryText.Size(c)}: {c.Summary} {MemoryText.Growth(c)}".TrimEnd())]
-        : [.. (Why?.Causes ?? []).Select(c => c.Share is null ? c.Summary : $"{HeatText.Share(c)}: {c.Summary}")];
+    /// <remarks>What a server did while a plan waited is no cause of that wait.</remarks>
+    internal IReadOnlyList<string> Causes => Why switch
+    {
+        null => [],
+        _ when Incident.IsAboutPlan => [],
+        _ when Incident.Group == CauseGroup.Memory =>
+            [.. (Why.Memory?.Causes ?? []).Select(c => $"{MemoryText.Size(c)}: {c.Summary} {MemoryText.Growth(c)}".TrimEnd())],
+        _ => [.. Why.Causes.Select(c => c.Share is null ? c.Summary : $"{HeatText.Share(Why, c)}: {c.Summary}")],
+    };
 }
 
 /// <summary>The recorded past. Times are model time. Safe for concurrent use.</summary>

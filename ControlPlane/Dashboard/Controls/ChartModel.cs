@@ -43,7 +43,7 @@ public sealed record ChartSeries(string Name, string Color, string Kind, IReadOn
     /// <summary>Written beside its highest point; null: nothing.</summary>
     public string? Tip { get; init; }
 
-    /// <summary>Draws level steps: "end" if the times are their starts, "middle" if they are their midpoints. Null joins the points.</summary>
+    /// <summary>"end" draws level steps that start at the times. Null joins the points.</summary>
     public string? Step { get; init; }
 }
 

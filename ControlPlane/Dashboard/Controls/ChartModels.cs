@@ -46,17 +46,13 @@ internal static class ChartModels
         };
     }
 
-    /// <summary>The time for which the first shard to pass its threshold is over it; empty where none does.</summary>
-    public static IReadOnlyList<ChartSpan> FirstOver(IReadOnlyList<ShardRow> shards, ClusterTerms? terms = null) =>
-        ThresholdWords.Crossing(shards) is [{ CrossesAt: { } from, OverUntil: { } until } shard, ..]
-            ? [new ChartSpan(from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), terms?.HasPrimaries == true ? $"{terms.Shard(shard.Id)} over its limit" : $"{shard.Id} over threshold", "warn")] : [];
+    /// <summary>A mark where the first predicted overload begins; empty without one.</summary>
+    public static IReadOnlyList<ChartMark> FirstOverload(HotSpots heat) =>
+        [.. heat.Hot.Where(spot => !spot.IsOverNow).Take(1)
+            .Select(spot => new ChartMark(spot.ExceedsAt!.Value.ToUnixTimeMilliseconds(), $"{spot.Name} over its limit", "warn"))];
 
     /// <summary>Unix milliseconds.</summary>
     public static IReadOnlyList<long> Millis(IReadOnlyList<DateTimeOffset> times) => [.. times.Select(t => t.ToUnixTimeMilliseconds())];
-
-    /// <summary>The midpoint of each step, where its value is drawn. The last step is as long as the one before it.</summary>
-    public static IReadOnlyList<DateTimeOffset> Midpoints(IReadOnlyList<DateTimeOffset> starts) => starts.Count < 2 ? starts
-        : [.. starts.Select((start, k) => start + ((k + 1 < starts.Count ? starts[k + 1] - start : start - starts[k - 1]) / 2))];
 
     /// <summary>The value, null where it is not a number: JSON has no NaN.</summary>
     public static double? Known(double value) => double.IsFinite(value) ? value : null;

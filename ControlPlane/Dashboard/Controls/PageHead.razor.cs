@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.JSInterop;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
@@ -13,6 +14,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Controls;
 public sealed partial class PageHead : IDisposable
 {
     private IDisposable? listening;
+    private bool isAdministrator;
 
     /// <summary>The one h1.</summary>
     [Parameter]
@@ -50,6 +52,9 @@ public sealed partial class PageHead : IDisposable
     [CascadingParameter]
     private MainLayout? Shell { get; set; }
 
+    [CascadingParameter]
+    private Task<AuthenticationState>? Authentication { get; set; }
+
     [Inject]
     private IDialogService Dialogs { get; set; } = null!;
 
@@ -67,6 +72,11 @@ public sealed partial class PageHead : IDisposable
 
     [Inject]
     private Attention Attention { get; set; } = null!;
+
+    // A page below another one has a path instead.
+    private IEnumerable<SitePage> Siblings => SiteMap.Sections
+        .Where(section => Before is null && section.Pages.Any(page => page.Title == Title)).SelectMany(section => section.Pages)
+        .Where(page => page.Title == Title || page.IsShown(isAdministrator, Queries.Summary().Controls));
 
     private string TabTitle
     {
@@ -98,6 +108,10 @@ public sealed partial class PageHead : IDisposable
             return false;
         });
     }
+
+    /// <inheritdoc/>
+    protected override async Task OnParametersSetAsync() =>
+        isAdministrator = Authentication is not null && (await Authentication).User.IsInRole(Roles.Administrator);
 
     private Task ShowCallAsync() => ShowCallDialog.OpenAsync(Dialogs, Call!, Calls);
 

@@ -32,6 +32,10 @@ public sealed partial class ApproveDialog : IDisposable
     [Parameter]
     public DateTimeOffset? StartAt { get; set; }
 
+    /// <summary>The plan's suggested start is not offered.</summary>
+    [Parameter]
+    public bool StartsNow { get; set; }
+
     /// <summary>Who approves.</summary>
     [Parameter]
     public string By { get; set; } = "";
@@ -59,7 +63,7 @@ public sealed partial class ApproveDialog : IDisposable
     // What was refused because it is decided, or no longer holds, is not asked about again.
     private bool Closed => deed.IsBusy || (changed && plan?.Summary.State != (isRetiming ? PlanState.Scheduled : PlanState.Proposed));
 
-    private DateTimeOffset? Schedule => StartAt ?? (!isRetiming && plan?.Summary.StartAt > now ? plan.Summary.StartAt : null);
+    private DateTimeOffset? Schedule => StartAt ?? (!isRetiming && !StartsNow && plan?.Summary.StartAt > now ? plan.Summary.StartAt : null);
 
     private DateTimeOffset? Begins => eta is { Obstacle: not null, Start: { } delayed } ? delayed : Schedule;
 

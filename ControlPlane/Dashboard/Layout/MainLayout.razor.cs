@@ -94,7 +94,7 @@ public sealed partial class MainLayout
 
         if (key.StartsWith("g ", StringComparison.Ordinal))
         {
-            if (SiteMap.OfKey(key[2..]) is { } page)
+            if (key.Length > 2 && SiteMap.OfKey(key[2..]) is { } page)
             {
                 Navigation.NavigateTo(page.Url);
             }

@@ -24,6 +24,7 @@ public sealed partial class SegmentDrawer
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesOut];
 
     private SegmentDetail? detail;
+    private ServerExplanation? explanation;
     private IReadOnlyList<HeatCause> causes = [];
     private ChartModel? chart;
     private HorizonReport? learnt;
@@ -80,7 +81,8 @@ public sealed partial class SegmentDrawer
         if (detail is { } d)
         {
             var slots = SlotSet.Parse(d.Slots).Slots.ToHashSet();
-            causes = [.. Terms.Explain(NameOf(d.Leader))?.Causes.Where(cause => slots.Contains(cause.Slot ?? -1)) ?? []];
+            explanation = Terms.Explain(NameOf(d.Leader));
+            causes = [.. explanation?.Causes.Where(cause => slots.Contains(cause.Slot ?? -1)) ?? []];
             learnt = await Horizons.HorizonsAsync(LoadMetric.Cpu, [d.Id.Value], cancellation).SoonOr(learntOf == d.Id ? learnt : null);
             learntOf = d.Id;
             chart = await FanAsync(d, Metrics[Array.IndexOf(Tabs, Tab)], cancellation);
@@ -173,6 +175,11 @@ public sealed partial class SegmentDrawer
         base.Dispose(disposing);
     }
 
+    // As a share of its own node, like the slots below it.
+    private string CpuOf(double millicores) =>
+        Nodes.FirstOrDefault(node => node.Id == detail!.Leader)?.Capacity.CpuMillicores is > 0 and { } capacity
+            ? Show.FinePercent(millicores / capacity) : Terms.Load(millicores);
+
     private string PeakWords(SegmentDetail detail)
     {
         if (!double.IsFinite(detail.ScorePeak))
@@ -180,7 +187,7 @@ public sealed partial class SegmentDrawer
             return "No forecast yet.";
         }
 
-        var (peak, bound) = (Terms.Load(detail.Likely?.Peak ?? detail.ScorePeak), Terms.Load(detail.ScorePeak));
+        var (peak, bound) = (CpuOf(detail.Likely?.Peak ?? detail.ScorePeak), CpuOf(detail.ScorePeak));
         var (at, now) = (detail.Likely?.PeakAt ?? detail.PeakAt, Queries.Summary().Now);
         return $"Predicted peak: {peak}{(at > now ? $" at {Zone.When(at, now)}" : "")}{(peak == bound ? "" : $", and at most {bound}")}.";
     }

@@ -22,6 +22,18 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Shards by id.</summary>
     private protected IReadOnlyList<ShardRow> Shards { get; private set; } = [];
 
+    /// <summary>What is hot among them.</summary>
+    private protected HotSpots Heat { get; private set; } = HotSpots.None;
+
+    private protected HotSpotText HeatWords
+    {
+        get
+        {
+            var now = Queries.Summary().Now;
+            return new(now, at => Zone.When(at, now));
+        }
+    }
+
     /// <summary>The sharding threshold in millicores; NaN without a shard.</summary>
     private protected double Threshold => Shards is [var any, ..] ? any.Threshold : double.NaN;
 
@@ -38,6 +50,7 @@ public abstract class FleetComponent : LiveComponent
     {
         Nodes = [.. Queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)];
         Shards = [.. Queries.Shards().OrderBy(s => s.Id)];
+        Heat = new HotSpots(Nodes, Shards);
         names = Nodes.Select((n, i) => (n.Id, n.Name, i)).ToDictionary(x => x.Id, x => (x.Name, x.i));
     }
 

@@ -9,7 +9,7 @@ internal static class ComfortWords
 
     /// <summary>In which dimensions a node is over, those that are so now first, then by when they come. What is not predicted is judged by what is measured.</summary>
     public static IReadOnlyList<DimensionUse> Over(NodeRow node) =>
-        [.. node.Dimensions.Where(d => !d.Evicts && Judged(d) > d.ComfortZone).OrderBy(d => d.PeakAt ?? DateTimeOffset.MinValue)];
+        [.. node.Dimensions.Where(d => !d.Evicts && HotSpot.Of(node, d).IsHot).OrderBy(d => d.PeakAt ?? DateTimeOffset.MinValue)];
 
     /// <summary>Whether a node neither answers nor reports.</summary>
     public static bool IsAway(NodeRow node) => node.State != NodeHealth.Alive;
@@ -28,14 +28,9 @@ internal static class ComfortWords
     /// <summary>What follows on "stay within their comfort zone": where something is only measured, nothing is promised of it.</summary>
     public static string Reach(IReadOnlyList<NodeRow> nodes)
     {
-        var measured = nodes.SelectMany(n => n.Dimensions).Where(d => !d.Evicts && double.IsFinite(d.Now) && !double.IsFinite(d.Peak)).Select(d => NameOf(d.Name)).Distinct().ToList();
+        var measured = nodes.SelectMany(n => n.Dimensions).Where(d => !d.Evicts && double.IsFinite(d.Now) && !double.IsFinite(d.Peak)).Select(d => HotSpot.ResourceName(d.Name)).Distinct().ToList();
         return measured.Count == 0 ? "" : $" (no forecast for {string.Join(" and ", measured)})";
     }
-
-    /// <summary>A dimension's name in a sentence.</summary>
-    public static string NameOf(string dimension) => dimension switch { "cpu" => "CPU", "disk" => "disk I/O", _ => dimension };
-
-    private static double Judged(DimensionUse use) => double.IsFinite(use.Peak) && use.RiskAt is null ? use.Peak : use.Now;
 
     private static string Names(List<NodeRow> nodes, string one, string many) =>
         nodes.Count == 0 ? "" : $"{(nodes.Count > MostNames ? $"{nodes.Count} nodes" : string.Join(", ", nodes.Select(n => n.Name)))} {(nodes.Count == 1 ? one : many)}";

@@ -52,4 +52,6 @@ public static class Glossary
     /// <summary>Segments that belong in one shard.</summary>
     public static readonly GlossaryEntry CoAccessGroup =
         new("co-access group", "Segments that clients use together. The planner tries to keep them in one shard.");
+
+    internal static GlossaryEntry LimitOf(Contracts.HotSpot spot) => spot.Shard is null ? ComfortZone : ShardingThreshold;
 }

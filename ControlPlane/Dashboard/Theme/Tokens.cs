@@ -4,6 +4,10 @@ namespace ShardConsole.ControlPlane.Dashboard.Theme;
 /// The one table of colours. <c>css/tokens.css</c> holds the same values for the browser and a test compares both;
 /// the MudBlazor theme is built from here.
 /// </summary>
+/// <remarks>
+/// A load is "text2" where it is measured, "forecast" where it is expected without a plan, "after" with a plan, and "warn" at and over
+/// its limit. "err" is for failures. No node has a hue of "warn" or "err".
+/// </remarks>
 internal static class Tokens
 {
     /// <summary>Every colour, in the order of the design's table.</summary>
@@ -31,13 +35,13 @@ internal static class Tokens
         new("err", "#FF7B72", "#B8272A"),
         new("err-soft", "#351A1B", "#FCE7E6"),
         new("node1", "#6AA9FF", "#1F5FBF"),
-        new("node2", "#F5DC6B", "#B8860B"),
-        new("node3", "#E46B6E", "#810030"),
-        new("node4", "#74EBD5", "#2F8A90"),
-        new("node5", "#C279AE", "#6C067A"),
-        new("node6", "#759D27", "#68930B"),
-        new("node7", "#93F59D", "#1B5E20"),
-        new("node8", "#9BDAFA", "#604063"),
+        new("node2", "#F58FD6", "#C2419B"),
+        new("node3", "#A5E8FF", "#1591BB"),
+        new("node4", "#7C86E8", "#14295C"),
+        new("node5", "#A9C94A", "#68930B"),
+        new("node6", "#C279AE", "#6C067A"),
+        new("node7", "#E3D5C8", "#7A6A5C"),
+        new("node8", "#5E9CAD", "#604063"),
     ];
 
     /// <summary>Number of node colours; the ninth node has the first one's again.</summary>

@@ -7,19 +7,17 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
 /// <summary>Follows the demo's story and sets the speed of the model clock.</summary>
-internal sealed class DemoDirector(
-    IPlanDesk plans, IEventDesk calendar, IScalingStatus scaling, IFleet fleet, ModelClock clock, DataFolder folder, TimeProvider realTime)
+internal sealed class DemoDirector(IPlanDesk plans, IFleet fleet, ModelClock clock, DataFolder folder, TimeProvider realTime)
     : IDemoProgress
 {
-    private const string By = "demo";
+    private static readonly DemoProgress End = new(DemoStage.Ended);
 
     private volatile DemoProgress current = new(DemoStage.Preparing);
-    private volatile DemoSale? sale;
+    private volatile bool isFinished;
 
-    /// <summary>Null until it is announced.</summary>
-    public DemoSale? Sale => sale;
+    public DemoProgress Current => isFinished ? End : current;
 
-    public DemoProgress Current => current;
+    public void Finish() => isFinished = true;
 
     /// <summary>Starts the story and slows the clock. Returns the story's origin.</summary>
     public DateTimeOffset Begin()
@@ -31,25 +29,11 @@ internal sealed class DemoDirector(
     /// <summary>Returns when the story has ended and cannot resume.</summary>
     public async Task FollowAsync(DateTimeOffset origin, CancellationToken stopping)
     {
-        // An earlier run's sale will not happen.
-        foreach (var earlier in (await calendar.ListAsync(origin, stopping)).Where(e => e is { Name: DemoSale.Name, By: By }))
-        {
-            await calendar.RemoveAsync(earlier.Id, By, stopping);
-        }
-
-        var due = scaling.IsAllowed ? new DemoSale(DemoStory.PeakHour(origin)) : null;
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(0.5), realTime);
-        while (current.Stage != DemoStage.Ended || clock.GetUtcNow() < DemoStory.PeakHour(origin) || sale != due)
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(0.25), realTime);
+        while (current != End || clock.GetUtcNow() < DemoStory.Opening(origin))
         {
             await timer.WaitForNextTickAsync(stopping);
-            var (known, now) = (await plans.ListAsync(stopping), clock.GetUtcNow());
-            if (sale is null && now >= due?.AnnouncedAt)
-            {
-                await calendar.AddAsync(due.Event, By, stopping);
-                sale = due;
-            }
-
-            Enter(sale?.Of(known, now) ?? DemoStory.Of(known, origin, now));
+            Enter(isFinished ? End : DemoStory.Of(await plans.ListAsync(stopping), origin, clock.GetUtcNow()));
         }
     }
 

@@ -40,13 +40,12 @@ internal sealed partial class DemoDriver(
 
         // The story begins here, however long the cluster took to come up.
         var origin = director.Begin();
-        var (workload, costs) = (new DemoWorkload(initial, DemoStory.WorkloadOrigin(origin), options), new RequestCosts());
+        var (workload, costs) = (new DemoWorkload(initial, DemoStory.Opening(origin), options), new RequestCosts());
         double[] Rates(DateTimeOffset at)
         {
             var map = fleet.State.Map;
             var micros = map.Shards.ToDictionary(shard => shard.Id, shard => costs.Of(shard.PreferredLeader));
-            var factor = director.Sale?.FactorAt(at) ?? 1;
-            return [.. workload.Rates(at, segment => micros.GetValueOrDefault(map.Owners[segment], 100)).Select(rate => factor * rate)];
+            return workload.Rates(at, segment => micros.GetValueOrDefault(map.Owners[segment], 100));
         }
 
         intake.Taken += costs.Add;
@@ -66,7 +65,7 @@ internal sealed partial class DemoDriver(
         await Task.Delay(TimeSpan.FromSeconds(options.MeasureSeconds), realTime, stopping);
         await SetLimitsAsync(stopping);
         var micros = await WarmCostAsync(costs, stopping);
-        await BackfillAsync(workload.InRequests(micros), (micros, micros, intake.Live?.Cost.Follow ?? OperationCost.DefaultFollow), stopping);
+        await BackfillAsync(workload, (micros, micros, intake.Live?.Cost.Follow ?? OperationCost.DefaultFollow), stopping);
         Generated(log, options.Days);
 
         // One that was asked for may have begun before the history was there.
@@ -143,7 +142,7 @@ internal sealed partial class DemoDriver(
         throw new OperationCanceledException(stopping);
     }
 
-    private async Task BackfillAsync(DemoProfile profile, (double Read, double Write, double Follow) cost, CancellationToken stopping)
+    private async Task BackfillAsync(DemoWorkload workload, (double Read, double Write, double Follow) cost, CancellationToken stopping)
     {
         var now = clock.GetUtcNow();
         var to = new DateTimeOffset(now.UtcTicks - (now.UtcTicks % TimeSpan.TicksPerHour), TimeSpan.Zero).AddHours(1);
@@ -153,7 +152,7 @@ internal sealed partial class DemoDriver(
         var source = await SourceAsync(from, now, stopping);
 
         // The hour that runs is generated too, up to now.
-        foreach (var rows in DemoHistory.Of(profile, from, to, history.SegmentCount, options, cost, clock.Factor, source).Chunk(4))
+        foreach (var rows in DemoHistory.Of(at => workload.Rates(at, _ => cost.Read), workload.Noise, from, to, history.SegmentCount, options, cost, clock.Factor, source).Chunk(4))
         {
             await history.WriteSourceAsync([.. rows.SelectMany(r => r).Where(r => r.Start < now.ToUnixTimeSeconds())], stopping);
         }

@@ -4,7 +4,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
-/// <summary>Generates the history that a cluster under the profile's load would have measured.</summary>
+/// <summary>Generates the history that a cluster under a load would have measured.</summary>
 internal static class DemoHistory
 {
     /// <summary>Bytes of a request beside its value.</summary>
@@ -17,7 +17,7 @@ internal static class DemoHistory
     /// <param name="cost">Microseconds of a read, of a write, and of a write for a follower.</param>
     /// <param name="pace">Model seconds in a second: the faster, the fewer requests make a frame, and the more their number varies.</param>
     public static IEnumerable<List<FrameRow>> Of(
-        DemoProfile profile, DateTimeOffset from, DateTimeOffset to, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace, long source)
+        Func<DateTimeOffset, double[]> ratesAt, SeededNoise noise, DateTimeOffset from, DateTimeOffset to, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace, long source)
     {
         for (var hour = from; hour < to; hour = hour.AddHours(1))
         {
@@ -25,7 +25,7 @@ internal static class DemoHistory
             var hourly = Array.ConvertAll(Metrics, _ => new MetricFrame(segments));
             for (var at = hour; at < hour.AddHours(1); at = at.AddMinutes(5))
             {
-                var frames = Frames(profile, at, segments, options, cost, pace);
+                var frames = Frames(ratesAt, noise, at, segments, options, cost, pace);
                 for (var m = 0; m < Metrics.Length; m++)
                 {
                     hourly[m].Add(frames[m]);
@@ -39,16 +39,16 @@ internal static class DemoHistory
     }
 
     private static MetricFrame[] Frames(
-        DemoProfile profile, DateTimeOffset at, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace)
+        Func<DateTimeOffset, double[]> ratesAt, SeededNoise noise, DateTimeOffset at, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace)
     {
         var seconds = HistoryTier.FiveMinutes.Seconds();
-        var rates = profile.Rates(at.AddSeconds(seconds / 2.0));
+        var rates = ratesAt(at.AddSeconds(seconds / 2.0));
         var frames = Array.ConvertAll(Metrics, _ => new MetricFrame(segments));
         for (var i = 0; i < segments; i++)
         {
-            var expected = Math.Max(0, rates[i] * profile.NoiseOf(i, at.ToUnixTimeSeconds())) * seconds / pace;
-            var writes = profile.CountOf(i, at.ToUnixTimeSeconds(), expected * options.WriteShare) * pace / seconds;
-            var reads = profile.CountOf(i + segments, at.ToUnixTimeSeconds(), expected * (1 - options.WriteShare)) * pace / seconds;
+            var expected = Math.Max(0, rates[i] * noise.NoiseOf(i, at.ToUnixTimeSeconds())) * seconds / pace;
+            var writes = noise.CountOf(i, at.ToUnixTimeSeconds(), expected * options.WriteShare) * pace / seconds;
+            var reads = noise.CountOf(i + segments, at.ToUnixTimeSeconds(), expected * (1 - options.WriteShare)) * pace / seconds;
             var ops = reads + writes;
             double[] values =
             [

@@ -5,8 +5,8 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
 /// <summary>
-/// The keys of a marketplace with one shop per segment, such as <c>cart:{tickets-316}:4</c>. Ticket shops cause the day's first peak, and
-/// pizza shops the second. Users, such as <c>user:17</c>, have no hash tag, nor has the hot key, a poll.
+/// The keys of a marketplace with one shop per segment, such as <c>cart:{tickets-316}:4</c>. Ticket shops have a daily sale, and
+/// pizza shops a dinner rush. Users, such as <c>user:17</c>, have no hash tag, nor has the hot key, a poll.
 /// </summary>
 internal sealed class DemoKeys
 {

@@ -25,10 +25,10 @@ internal sealed class DemoOptions
     public double BaseOpsPerSecond { get; set; } = 10_000;
 
     /// <summary>Mean CPU of the background load, over all leaders, 1..10000.</summary>
-    public double BaseMillicores { get; set; } = 36;
+    public double BaseMillicores { get; set; } = 54;
 
     /// <summary>Peak CPU of the hot segments, over all leaders, 1..10000.</summary>
-    public double BandMillicores { get; set; } = 130;
+    public double BandMillicores { get; set; } = 115;
 
     /// <summary>Cap on the request rate of the hot segments, 1..50000.</summary>
     public double MaxBandOpsPerSecond { get; set; } = 30_000;

@@ -1,7 +1,7 @@
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
 /// <summary>
-/// The load of a demonstration as a function of segment and model time: a day and a week of seasons over all segments, and a hot band that
+/// The load of a simulated cluster as a function of segment and model time: a day and a week of seasons over all segments, and a hot band that
 /// wanders through the keyspace every day and grows from day to day, so that today it is the first time too much for some shards. Each day
 /// it first peaks five hours after the time of day at which the demonstration began. Deterministic.
 /// </summary>
@@ -24,24 +24,13 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
     private const double DailyGrowth = 0.04;
     private const double WeekendFactor = 0.8;
 
-    private const double Noise = 0.08;
-
-    /// <summary>Requests from which on their number is drawn from a normal distribution.</summary>
-    private const double ManyRequests = 30;
-
-    private readonly double[] popularity = Popularity(segments, seed);
-
-    /// <summary>The time from the origin to the first peak.</summary>
-    public static TimeSpan FirstPeak => TimeSpan.FromDays(MorningPeak);
 
     /// <summary>Half-width of the band, as a part of the keyspace.</summary>
-    public double BandWidth { get; init; } = 0.05;
+    private const double BandWidth = 0.05;
 
-    /// <summary>The band's height on weekends, relative to weekdays.</summary>
-    public double BandOnWeekends { get; init; } = WeekendFactor;
+    private readonly double[] popularity = Popularity(segments, new SeededNoise(seed));
 
-    /// <summary>A segment that takes a steady share of the base load.</summary>
-    public (int Segment, double Share) HotKey { get; init; }
+    public SeededNoise Noise { get; } = new(seed);
 
     /// <summary>Requests a second of each segment at a moment.</summary>
     public double[] Rates(DateTimeOffset at)
@@ -50,7 +39,7 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
         var phase = days - Math.Floor(days);
         var weekend = at.DayOfWeek is DayOfWeek.Saturday or DayOfWeek.Sunday;
         var season = (weekend ? WeekendFactor : 1) * (1 + (0.35 * Math.Sin(2 * Math.PI * (phase + 0.05))));
-        var band = bandOps * (weekend ? BandOnWeekends : 1) * Envelope(phase) * Math.Pow(1 + DailyGrowth, Math.Floor(days));
+        var band = bandOps * (weekend ? WeekendFactor : 1) * Envelope(phase) * Math.Pow(1 + DailyGrowth, Math.Floor(days));
         var centre = segments * (0.15 + (0.7 * phase));
         var rates = new double[segments];
         var drawn = heat?[phase < 0.5 ? 0 : 1];
@@ -62,65 +51,29 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
 
         for (var i = 0; i < segments; i++)
         {
-            rates[i] = (baseOps * (1 - HotKey.Share) * season * popularity[i]) + (bandWeight > 0 ? band * InBand(i, centre) * (drawn?[i] ?? 1) / bandWeight : 0);
+            rates[i] = (baseOps * season * popularity[i]) + (bandWeight > 0 ? band * InBand(i, centre) * (drawn?[i] ?? 1) / bandWeight : 0);
         }
 
-        rates[HotKey.Segment] += baseOps * HotKey.Share;
         return rates;
-    }
-
-    /// <summary>The noise of a measured rate, a factor around 1; the same for the same segment and tick.</summary>
-    public double NoiseOf(int segment, long tick) => 1 + (Noise * ((Unit(segment, tick) + Unit(segment + 7919, tick) + Unit(104_729, tick)) - 1.5));
-
-    /// <summary>Requests that really came where <paramref name="expected"/> were to be expected: Poisson's distribution, and near it where they are many. The same for the same stream and tick.</summary>
-    public double CountOf(int stream, long tick, double expected)
-    {
-        if (expected > ManyRequests)
-        {
-            // Three units have a variance of a quarter.
-            var normal = 2 * (Unit(stream, tick + 1) + Unit(stream, tick + 2) + Unit(stream, tick + 3) - 1.5);
-            return expected + (Math.Sqrt(expected) * normal);
-        }
-
-        var (count, chance, left) = (0, Math.Exp(-expected), Unit(stream, tick + 1));
-        while (left > chance && count < 4 * ManyRequests)
-        {
-            left -= chance;
-            count++;
-            chance *= expected / count;
-        }
-
-        return count;
     }
 
     private static double Envelope(double phase) =>
         Math.Exp(-Square((phase - MorningPeak) / MorningWidth)) + (EveningHeight * Math.Exp(-Square((phase - EveningPeak) / EveningWidth)));
 
     private double InBand(int segment, double centre) =>
-        Math.Exp(-Square((segment - centre) / (segments * BandWidth))) * (0.4 + (1.2 * Unit(segment, -1)));
+        Math.Exp(-Square((segment - centre) / (segments * BandWidth))) * (0.4 + (1.2 * Noise.Unit(segment, -1)));
 
     private static double Square(double x) => x * x;
 
-    private static double[] Popularity(int segments, int seed)
+    private static double[] Popularity(int segments, SeededNoise noise)
     {
         var weights = new double[segments];
         for (var i = 0; i < segments; i++)
         {
-            weights[i] = Math.Exp(1.2 * (Hash(i, -2, seed) - 0.5));
+            weights[i] = Math.Exp(1.2 * (noise.Unit(i, -2) - 0.5));
         }
 
         var sum = weights.Sum();
         return Array.ConvertAll(weights, w => w / sum);
-    }
-
-    private double Unit(int a, long b) => Hash(a, b, seed);
-
-    /// <summary>0..1, by the finaliser of SplitMix64.</summary>
-    private static double Hash(int a, long b, int seed)
-    {
-        var x = ((ulong)(uint)a << 32) ^ (ulong)b ^ ((ulong)(uint)seed * 0x9E3779B97F4A7C15UL);
-        x = (x ^ (x >> 30)) * 0xBF58476D1CE4E5B9UL;
-        x = (x ^ (x >> 27)) * 0x94D049BB133111EBUL;
-        return ((x ^ (x >> 31)) >> 11) / (double)(1UL << 53);
     }
 }

@@ -141,7 +141,7 @@ internal sealed partial class SimulatedFleetDriver(
         var row = new ImportLogRow { FileName = Label, State = ImportStore.Done, By = "simulation", CreatedAt = now, From = to.AddDays(-fleet.Options.HistoryDays), To = now };
         db.Imports.Add(row);
         await db.SaveChangesAsync(stopping);
-        foreach (var rows in DemoHistory.Of(profile, to.AddDays(-fleet.Options.HistoryDays), to, fleet.Options.Segments, SimulatedLoad.Requests, SimulatedLoad.Cost, 1, row.Id))
+        foreach (var rows in DemoHistory.Of(profile.Rates, profile.Noise, to.AddDays(-fleet.Options.HistoryDays), to, fleet.Options.Segments, SimulatedLoad.Requests, SimulatedLoad.Cost, 1, row.Id))
         {
             await history.WriteSourceAsync([.. rows.Where(r => r.Start < now.ToUnixTimeSeconds())], stopping);
         }

@@ -11,8 +11,8 @@ internal static class PeerRules
     private const int MaxReason = 300;
 
     public static DateTimeOffset? NextOverload(IReadOnlyList<ShardRow> shards, IReadOnlyList<NodeRow> nodes, DateTimeOffset now) =>
-        shards.Select(shard => shard.Now > shard.Threshold ? now : shard.CrossesAt)
-            .Concat(nodes.SelectMany(node => node.Dimensions.Where(use => !use.Evicts), (node, use) => Crossing(node, use, now)))
+        new HotSpots(nodes, shards).Hot.Select(spot => spot.IsOverNow ? now : spot.ExceedsAt)
+            .Concat(nodes.SelectMany(node => node.Dimensions).Where(use => !use.Evicts).Select(use => use.FullAt))
             .Min() is { } first ? first > now ? first : now : null;
 
     /// <summary>The peer's text is cut, and loses the characters that could control a terminal or reorder a page.</summary>
@@ -44,9 +44,4 @@ internal static class PeerRules
             .ThenByDescending(entry => entry.Brief?.PlansWaiting)
             .ThenBy(entry => entry.Name, StringComparer.Ordinal),
     ];
-
-    private static DateTimeOffset? Crossing(NodeRow node, DimensionUse use, DateTimeOffset now) => use.Now > use.ComfortZone ? now
-        : use.RiskAt is not null ? null
-        : node.CpuStarts.Zip(use.PerStep).Where(step => step.Second > use.ComfortZone).Select(step => (DateTimeOffset?)step.First)
-            .Append(use.FullAt).Min();
 }

@@ -22,7 +22,7 @@ internal static partial class ClusterSearch
             yield break;
         }
 
-        foreach (var page in SiteMap.For(administrator: false, controls).Append(SiteMap.Concepts).Where(p => p.Matches(text)))
+        foreach (var page in SiteMap.For(administrator: false, controls).Where(p => !p.IsExternal && p.Matches(text)))
         {
             yield return new SearchHit("page", page.Title, "Page", page.Url);
         }
@@ -46,9 +46,10 @@ internal static partial class ClusterSearch
 
         foreach (var group in terms.KeyGroups().Groups.Where(g => g.Name.Contains(text, StringComparison.OrdinalIgnoreCase)).OrderBy(g => g.Name.Length).Take(5))
         {
-            var place = group.Slot is null ? "" : $"slot {group.Slot} on {group.Node}, ";
+            var load = group.Slot is null ? $"{Show.Percent(group.ShareOfLoad)} of the cluster's load"
+                : $"slot {group.Slot}, {Show.Percent(group.Utilisation ?? double.NaN)} of {group.Node}";
             yield return new SearchHit(
-                group.Kind, group.Name, $"{place}{Show.Percent(group.ShareOfLoad)} of the load, {Show.Bytes(group.Bytes)}",
+                group.Kind, group.Name, $"{load}, {Show.Bytes(group.Bytes)}",
                 group.Segment is { } segment ? Urls.Segment(new SegmentId((ushort)segment)) : Urls.Patterns);
         }
 

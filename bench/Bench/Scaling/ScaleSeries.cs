@@ -25,7 +25,7 @@ internal sealed class ScaleSeries
 
     private readonly double[] totals;
     private readonly DateTimeOffset first;
-    private readonly DemoProfile noise;
+    private readonly SeededNoise noise;
 
     private ScaleSeries(string name, DateTimeOffset begin, double[] values, int days)
     {
@@ -38,7 +38,7 @@ internal sealed class ScaleSeries
         // Forecasts are made on the quarter hour, so the series starts on one.
         first = begin.AddMinutes(5 * skipped);
         first = first.AddTicks(-(first.AddMinutes(5 * known).UtcTicks % TimeSpan.FromMinutes(15).Ticks));
-        noise = new DemoProfile(Segments, first, 0, 0, seed: 1);
+        noise = new SeededNoise(seed: 1);
 
         var random = new Random(1);
         double[] weights = [.. Enumerable.Range(0, Segments).Select(_ => MathNet.Numerics.Distributions.LogNormal.Sample(random, 0, Skew))];

@@ -17,6 +17,10 @@ public sealed class ExplorerTests
     public Task Odd_keys_on_Valkey_with_a_server_down() => ExploreAsync(
         new Exploration(2, Engine.Valkey, 3, KeyStyle.Mixed, 200, 8, 0.9, 0.3) { Steps = [Step.Move, Step.StopNode], Thoroughness = 0 });
 
+    [Fact]
+    public Task A_primary_between_its_comfort_zone_and_the_sharding_threshold() => ExploreAsync(
+        new Exploration(3, Engine.Valkey, 3, KeyStyle.Tenants, 200, 1, 0.64, 0.3) { Steps = [Step.Wait, Step.Forecast], Thoroughness = 0 });
+
     [Theory]
     [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
@@ -65,6 +69,7 @@ public sealed class ExplorerTests
             }
 
             await new FigureComparison(tab, rest, faults).CompareAsync(segment.Value);
+            await new PageComparison(tab, plane.Get<IClusterQueries>(), faults).CompareAsync();
             urls.AddRange((await plane.Get<IPlanDesk>().ListAsync(default)).Take(3).Select(plan => Urls.Plan(plan.Id)));
             urls.Add(Urls.OverviewAt(plane.Time.GetUtcNow().AddSeconds(-random.Next(1, 60))));
         }

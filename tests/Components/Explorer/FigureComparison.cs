@@ -17,9 +17,11 @@ internal sealed class FigureComparison(ConsoleTab tab, RestCrawler rest, FaultLo
         await tab.OpenAsync(Urls.Shards);
         foreach (var shard in shards.Take(8))
         {
-            Expect(
-                "tbody tr", $"{shard.GetProperty("id")}", Show.Count((long)Number(shard, "keys")), Show.Bytes(Number(shard, "dataBytes")),
-                Show.FinePercent(Number(shard, "now") / capacity), Show.FinePercent(Number(shard, "peak") / capacity));
+            // A primary's row has its server's CPU, which is compared below.
+            string[] loads = nodes.Any(node => node.GetProperty("role").ValueKind == JsonValueKind.String) ? []
+                : [Show.FinePercent(Number(shard, "now") / capacity), Show.FinePercent(Number(shard, "peak") / capacity)];
+            string[] sizes = [Show.Count((long)Number(shard, "keys")), Show.Bytes(Number(shard, "dataBytes"))];
+            Expect("tbody tr", [$"{shard.GetProperty("id")}", .. sizes, .. loads]);
         }
 
         await tab.OpenAsync($"?segment={segment}");

@@ -45,7 +45,7 @@ internal static class CapacityCharts
     private static ChartModel Chart(CapacityReport report, string name, string words, int highest) =>
         new($"{name} {report.At:O} {report.WhatIf}", words, "count")
         {
-            Limits = [new ChartLimit(report.Present, $"capacity: {report.Nouns.Size(report.Present)}", "text2")],
+            Limits = [new ChartLimit(report.Present, $"capacity: {report.Nouns.Size(report.Present)}", "warn")],
             Max = Math.Max(highest, report.Present) + 1,
         };
 

@@ -29,7 +29,8 @@ internal static class ClientCharts
             .Where(line => line.Values.Any(value => value is not null))
             .OrderByDescending(line => figure.IsHighGood ? -line.Values.Min() : line.Values.Max()).Take(MostLines).ToList();
         var (first, last) = (lines.Min(line => (long?)line.Times[0]), lines.Max(line => (long?)line.Times[^1]));
-        return new ChartModel($"{first}|{last}|{moves.Count}", $"{figure.Name} of each node, with the times of moves.", figure.Unit)
+        var key = $"{figure.Name}|{first}|{last}|{moves.Count}";
+        return new ChartModel(key, $"{figure.Name} of each node, with the times of moves.", figure.Unit)
         {
             Series = lines,
             Spans = [.. moves.Where(move => move.To >= first).Select(move => move with { From = Math.Max(move.From, first ?? 0) })],

@@ -14,14 +14,24 @@ public sealed partial class ClientsPage
     private int loadedMinutes;
     private IReadOnlyList<ServerClients> servers = [];
     private IReadOnlyList<ClientFigure> figures = [];
-    private IReadOnlyList<(ClientFigure Figure, ChartModel Chart)> charts = [];
+    private IReadOnlyList<ChartSpan> moves = [];
 
     /// <summary>The real minutes that the charts cover.</summary>
     [SupplyParameterFromQuery(Name = "minutes")]
     public string? Range { get; set; }
 
+    /// <summary>The name of the figure to chart.</summary>
+    [SupplyParameterFromQuery(Name = "figure")]
+    public string? FigureName { get; set; }
+
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
+
+    // Errors matter most, while there are any.
+    private ClientFigure Charted => figures.FirstOrDefault(figure => figure.Name == FigureName)
+        ?? figures.FirstOrDefault(figure => figure == (HasErrors ? ClientText.Errors : ClientText.MeanLatency)) ?? ClientText.Figures[0];
+
+    private bool HasErrors => servers.Any(server => server.Now?.ErrorsPerSecond > 0);
 
     private int Minutes => Urls.Number(Range) is >= 1 and <= MaxMinutes and var minutes ? (int)minutes : MaxMinutes;
 
@@ -51,12 +61,13 @@ public sealed partial class ClientsPage
         loadedMinutes = Minutes;
         servers = [.. Queries.Clients(TimeSpan.FromMinutes(Minutes)).OrderBy(s => s.Role).ThenBy(s => s.Node, StringComparer.Ordinal)];
         figures = ClientText.Known([.. servers.SelectMany(server => server.Samples.Select(s => s.Figures).Append(server.Now))]);
-        var moves = ClientCharts.Moves(Queries.Migrations(), Queries.Summary().Now);
-        charts = [.. figures.Select(figure => (figure, ClientCharts.Of(figure, servers, moves, PlaceOf)))];
+        moves = ClientCharts.Moves(Queries.Migrations(), Queries.Summary().Now);
         return Task.CompletedTask;
     }
 
     private void PickRange(string minutes) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("minutes", minutes));
+
+    private void PickFigure(string name) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("figure", name));
 
     private int PlaceOf(string name) => IndexOf(Nodes.FirstOrDefault(node => node.Name == name)?.Id ?? default);
 }

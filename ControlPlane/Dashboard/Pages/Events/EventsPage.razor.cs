@@ -16,7 +16,7 @@ public sealed partial class EventsPage
     /// <summary>Marks that fit into a day's cell.</summary>
     private const int MostMarks = 4;
     private const int MostNames = 8;
-    private static readonly string[] Views = ["month", "week", "list"];
+    private static readonly string[] Views = ["list", "week", "month"];
     private static readonly string[] Week = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
     private IReadOnlyList<EventView> events = [];
@@ -63,9 +63,13 @@ public sealed partial class EventsPage
 
     private DateOnly Today => DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(Now, Zone.Zone).DateTime);
 
-    private string ViewWord => Views.Contains(View) ? View! : Views[0];
+    private string ViewWord => Views.FirstOrDefault(view => view == View) ?? (Month is null ? "list" : "month");
 
     private DateOnly Shown => Urls.Day(Month) ?? Today;
+
+    // In a month, these would fill every cell and hide the rest.
+    private List<string> Daily => ViewWord != "month" || days.Count == 0 ? []
+        : [.. days[0].Marks.Select(mark => mark.Text).Distinct().Where(text => days.All(day => day.Marks.Any(mark => mark.Text == text)))];
 
     private string Head => ViewWord == "week" ? $"Week of {EventMonth.Monday(Shown).ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}" : Shown.ToString("MMMM yyyy", CultureInfo.InvariantCulture);
 
@@ -145,7 +149,8 @@ public sealed partial class EventsPage
     private void ShowToday()
     {
         turned = null;
-        Go("month", null);
+        Navigation.NavigateTo(
+            Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { ["view"] = ViewWord, ["month"] = null }), replace: true);
     }
 
     private void Pick(long id) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("event", id), replace: true);

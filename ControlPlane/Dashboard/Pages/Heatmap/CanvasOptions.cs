@@ -4,14 +4,13 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 internal sealed record CanvasOptions(
     string Query, int Brightness, CanvasZoom? Zoom, bool Brushing, bool CanPlan, string? Pins, CanvasLabel[] HotSpots)
 {
-    public static CanvasOptions Of(HeatmapView view, IEnumerable<HotSpotText> hotSpots, bool brushing, bool canPlan)
+    public static CanvasOptions Of(HeatmapView view, CanvasLabel[] hotSpots, bool brushing, bool canPlan)
     {
         var zoom = view is { From: { } from, To: { } to }
             ? new CanvasZoom(from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds(), view.FirstSegment, view.LastSegment)
             : null;
         return new CanvasOptions(
-            (view with { Brightness = 0, Pin = null }).ToQuery(), view.Brightness, zoom, brushing, canPlan, view.Pin,
-            [.. hotSpots.Select(hot => new CanvasLabel(hot.Shard.Id.ToString(), hot.Sentence, hot.Brief))]);
+            (view with { Brightness = 0, Pin = null }).ToQuery(), view.Brightness, zoom, brushing, canPlan, view.Pin, hotSpots);
     }
 }
 

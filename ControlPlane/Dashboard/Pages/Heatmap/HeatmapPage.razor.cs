@@ -60,7 +60,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private bool ShowsMap => !asTable && !Gone.IsCancellationRequested && Queries.Map().SegmentCount > 0 && (View.Mode != HeatmapMode.AfterPlan || IsAfterPlan);
 
     private HeatmapCanvas Canvas =>
-        field ??= new HeatmapCanvas(Js, this, () => ShowsMap ? CanvasOptions.Of(View, hotSpots, brushing, CanOperate) : null);
+        field ??= new HeatmapCanvas(Js, this, () => ShowsMap ? CanvasOptions.Of(View, MapLabels, brushing, CanOperate) : null);
 
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()
@@ -87,7 +87,6 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
         TakeFleet();
-        hotSpots = HotSpotText.Of(Shards, Queries.Summary().Now, Zone, Terms);
         patterns = Queries.Map().SegmentCount == 0 ? [] : await Source.PatternsAsync(View.Metric, cancellation);
         planId = (await Plans.ListAsync(cancellation)).Where(p => p.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running)
             .OrderBy(p => p.UsefulUntil ?? DateTimeOffset.MaxValue).FirstOrDefault()?.Id;

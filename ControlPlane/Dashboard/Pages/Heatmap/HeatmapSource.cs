@@ -49,7 +49,7 @@ internal sealed class HeatmapSource(
         var made = forecasts.Latest(view.Metric)?.MadeAt.ToUnixTimeSeconds() ?? 0;
 
         // Scores follow a new forecast a moment later, and they decide where hot spots are marked.
-        var hot = string.Join(',', queries.Shards().Where(s => s.CrossesAt is not null).Select(s => $"{s.Id}@{s.PeakAt?.UtcTicks}"));
+        var hot = string.Join(',', JudgedShards().Where(s => s.CrossesAt is not null).Select(s => $"{s.Id}@{s.PeakAt?.UtcTicks}"));
 
         // A plan's new time changes its effect.
         hot += view.Mode == HeatmapMode.AfterPlan ? string.Join(',', queries.Shards().Select(s => Math.Round(s.PerStepAfterPlan.Sum()))) : "";
@@ -157,6 +157,12 @@ internal sealed class HeatmapSource(
         return [.. map.Shards.Where(placement => wanted.Contains(placement.Id))];
     }
 
+    private List<ShardRow> JudgedShards()
+    {
+        var shards = queries.Shards();
+        return [.. shards.Select(new HotSpots(queries.Nodes(), shards).Judged)];
+    }
+
     private bool OnceHad(Func<ShardPlacement, bool> isMeant) =>
         new MapPeriod(maps.Timeline, DateTimeOffset.MinValue, DateTimeOffset.MaxValue).Placements.Any(isMeant);
 
@@ -200,7 +206,7 @@ internal sealed class HeatmapSource(
 
         return new HeatmapInput(
             view, Math.Clamp(maxRows, 1, HeatmapInput.MaxHeight), summary.Now, SequenceOf(view, summary.Now, summary.ClockFactor), queries.Map(),
-            [.. queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)], queries.Shards(), columns, first, values, low, high,
+            [.. queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)], JudgedShards(), columns, first, values, low, high,
             newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan)
         {
             Maps = maps.Timeline,

@@ -7,34 +7,32 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <summary>What the heatmap page says in words: answer line, chips, table.</summary>
 public sealed partial class HeatmapPage
 {
-    private IReadOnlyList<HotSpotText> hotSpots = [];
-
     private string ClickHint => View.Rows == HeatmapRows.Segments ? "Click a row for its keys and the cause of its load."
         : Terms.Say("Click a row for its segments and their keys.");
 
-    private ShardRow? Busiest => Shards.Where(s => double.IsFinite(s.Peak)).MaxBy(s => s.Peak / s.Threshold);
+    private string HottestKeys => Queries.KeyGroups().HotSlots is [{ IsHot: true } slot, ..] ? $" The hottest is {slot.Description}." : "";
+
+    private CanvasLabel[] MapLabels =>
+    [
+        .. Shards.Select(shard => (shard.Id, Spot: Heat.Of(shard))).Where(row => row.Spot.IsHot)
+            .Select(row => new CanvasLabel(
+                row.Id.ToString(), HeatWords.Overload(row.Spot) + HeatWords.PeakClause(row.Spot), HeatWords.Brief(row.Spot))),
+    ];
 
     private IEnumerable<(string Title, string Text, string Tone, string Link)> Chips
     {
         get
         {
-            var any = IsAfterPlan;
-            if (any)
+            if (IsAfterPlan)
             {
                 var highest = effects.Where(e => double.IsFinite(e.After)).MaxBy(e => e.After);
                 yield return highest is null ? ("Moved segments", "are outlined in their target shards", "after", Urls.Plans)
                     : ("Busiest node", $"{highest.Name}, {Show.Percent(highest.After)}{InsteadOf(highest)}", "after", Urls.Plan(Labels.ShortId(View.Plan ?? planId ?? "")));
             }
 
-            foreach (var hot in any ? [] : hotSpots.Take(3))
+            foreach (var hot in IsAfterPlan ? [] : Heat.Hot.Take(3))
             {
-                any = true;
-                yield return ("Hot spot", hot.Brief, hot.IsCurrent ? "err" : "warn", Urls.HeatmapOf(hot.Shard.Id));
-            }
-
-            if (!any && Shards.Any(s => double.IsFinite(s.Peak)))
-            {
-                yield return ("No hot shards", "within the planning horizon", "ok", Urls.Fleet);
+                yield return ("Hot spot", HeatWords.Brief(hot), "warn", hot.Link);
             }
 
             foreach (var chip in patterns.Select(PatternChip))
@@ -46,11 +44,11 @@ public sealed partial class HeatmapPage
 
     private (string Title, string Text, string Tone, string Link) PatternChip(HeatmapPattern p)
     {
-        var share = $"{Show.Percent(p.Share)} of load";
+        var share = $"{Show.Percent(p.Share)} of the cluster's load";
         var part = View with { Rows = HeatmapRows.Segments, From = p.From, To = p.To, FirstSegment = p.FirstSegment, LastSegment = p.LastSegment };
         return p.Kind switch
         {
-            HeatmapPatternKind.HotLine => ("Always busiest", $"{Terms.Keys(p.FirstSegment)}, {share}", "accent", SegmentUrl(p.FirstSegment)),
+            HeatmapPatternKind.HotLine => ("Always busiest", Terms.Keys(p.FirstSegment), "accent", SegmentUrl(p.FirstSegment)),
             HeatmapPatternKind.Sequential => ("Sequential scan", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", UrlOf(part)),
             HeatmapPatternKind.Periodic => ("Daily cycle", share, "plain", UrlOf(View.WithRange(TimeSpan.FromDays(7)))),
             _ => ("Steady", share, "plain", UrlOf(View.WithRange(TimeSpan.FromDays(7)))),

@@ -37,10 +37,10 @@ internal static class LimitMarks
 
     private static double? LimitOf(HeatmapInput input, HeatmapRow row)
     {
-        // All shards have the same threshold, so a removed one has it too.
+        // A shard that was removed takes another one's limit.
         if (input.View.Rows == HeatmapRows.Shards)
         {
-            return input.Shards is [var any, ..] ? any.Threshold : null;
+            return (input.Shards.FirstOrDefault(shard => shard.Id.Value == row.Shard) ?? input.Shards.ElementAtOrDefault(0))?.Threshold;
         }
 
         var node = input.Nodes.ElementAtOrDefault(row.Leader);

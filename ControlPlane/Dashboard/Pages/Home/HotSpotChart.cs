@@ -19,7 +19,7 @@ internal static class HotSpotChart
         ChartSeries[] all =
         [
             Series("measured", "text2", "area", measured),
-            Series("predicted", "forecast", "area", predicted),
+            Series(planned.Count > 0 ? "without the plan" : "forecast", "forecast", "area", predicted),
             Series("with the plan", "after", "line", planned),
         ];
         var series = all.Where(s => s.Values.Count(v => v is not null) > 1).ToList();
@@ -41,7 +41,7 @@ internal static class HotSpotChart
     }
 
     private static ChartSeries Series(string name, string colour, string kind, List<(DateTimeOffset Start, double Load)> points) => new(
-        name, colour, kind, ChartModels.Millis(ChartModels.Midpoints([.. points.Select(p => p.Start)])),
+        name, colour, kind, ChartModels.Millis([.. points.Select(p => p.Start)]),
         [.. points.Select(p => ChartModels.Known(p.Load))], 2)
-    { Step = "middle" };
+    { Step = "end" };
 }

@@ -22,7 +22,6 @@ public sealed partial class OverviewPage
     private int later;
     private int silenceChanges;
     private (string Value, string Tone, string Note) copies = (Show.Nothing, "", "");
-    private IReadOnlyList<HotSpot> ranked = [];
     private ChartModel? spotChart;
     private ChartModel? fan;
     private StripModel? strips;
@@ -60,11 +59,6 @@ public sealed partial class OverviewPage
 
     private string MemoryCapacity => Serving.All(n => n.Capacity.MemoryBytes > 0) ? $"of {Show.Bytes(Serving.Sum(n => (double)n.Capacity.MemoryBytes))}" : "";
 
-    private int HotCount => ranked.Count(s => s.IsHot);
-
-    // Without a hot spot the card shows what comes closest to its limit, which needs a forecast.
-    private HotSpot? Spot => ranked.FirstOrDefault(s => s.IsHot || double.IsFinite(s.Peak));
-
     // The most urgent one, as in the list; a snoozed plan still waits.
     private NeedsYou? WaitingPlan => needs.Concat(overview?.Needs ?? []).FirstOrDefault(n => n.Kind == "plan");
 
@@ -74,12 +68,7 @@ public sealed partial class OverviewPage
     private string KeysNote =>
         $"{(Can.HasPrimaries ? "" : Show.Bytes(Shards.Sum(s => s.DataBytes)) + " ")}in {Show.Of(Shards.Count, "shard")}";
 
-    private string? Headline => needs.Find(n => n.Kind is "outage" or "alert" or "node")?.Title.TrimEnd('.') ?? (ranked.Count(s => s.IsOverNow), HotCount) switch
-    {
-        (_, 0) => null,
-        (0, var all) => $"{Show.Of(all, "hot spot")} predicted",
-        var (active, all) => $"{Show.Of(active, "active hot spot")}{(all > active ? $", {all - active} more predicted" : "")}",
-    };
+    private string? Headline => needs.Find(n => n.Kind is "outage" or "alert" or "node")?.Title.TrimEnd('.') ?? Heat.Count;
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -103,14 +92,11 @@ public sealed partial class OverviewPage
         copies = IntegrityWords.Figure(Integrity.Integrity(), Time.GetUtcNow());
         var now = Queries.Summary().Now;
 
-        // A node that has just started is busy with itself. In a new cluster without keys that is no hot spot.
-        var isUnused = !IsForecast && Shards.All(s => s.Keys == 0);
-        ranked = [.. HotSpot.Rank(Nodes, Shards).Where(s => !isUnused || s.Resource != "CPU")];
-        spotChart = Spot is { } spot ? HotSpotChart.Of(spot, overview.Strips, now) : null;
+        spotChart = Heat.Leading is { } spot ? HotSpotChart.Of(spot, overview.Strips, now) : null;
         var fleet = ChartModels.WithShortForecast(overview.Fleet, now);
         fan = ChartModels.Fan(fleet, now, $"{now.ToUnixTimeSeconds() / 30}|{fleet.ForecastTimes.FirstOrDefault().ToUnixTimeSeconds()}|{fleet.Times.Count}", FleetWords(fleet), fleet.Unit == "mcore" ? "cores" : fleet.Unit, fleet.Unit == "mcore" ? 1000 : 1) with
         {
-            Spans = [.. ChartModels.FirstOver(Shards, Terms).Where(span => span.From <= fleet.ForecastTimes.LastOrDefault().ToUnixTimeMilliseconds())],
+            Marks = [.. ChartModels.FirstOverload(Heat).Where(mark => mark.At <= fleet.ForecastTimes.LastOrDefault().ToUnixTimeMilliseconds())],
         };
         if (fan.Bands is [var wide])
         {
@@ -122,7 +108,7 @@ public sealed partial class OverviewPage
 
         if (overview.Needs.FirstOrDefault(n => n.StartAt > now) is { StartAt: { } start, Plan: not null })
         {
-            fan = fan with { Key = $"{fan.Key}|{start.ToUnixTimeSeconds()}", Marks = [new ChartMark(start.ToUnixTimeMilliseconds(), $"plan {Zone.Clock(start)}", "after")] };
+            fan = fan with { Key = $"{fan.Key}|{start.ToUnixTimeSeconds()}", Marks = [.. fan.Marks, new ChartMark(start.ToUnixTimeMilliseconds(), $"plan {Zone.Clock(start)}", "after")] };
         }
 
         strips = MakeStrips(overview.Strips, now);
@@ -136,7 +122,7 @@ public sealed partial class OverviewPage
             return $"{WaitingCount} plans are waiting. ";
         }
 
-        if (ranked is [{ IsHot: true, OutlastsPlan: true }, ..])
+        if (Heat.Hot is [{ OutlastsPlan: true }, ..])
         {
             return "The proposed plan does not resolve the next hot spot. ";
         }
@@ -212,20 +198,17 @@ public sealed partial class OverviewPage
         foreach (var shard in Shards.Where(s => places.ContainsKey(s.Id)).OrderByDescending(s => double.MaxNumber(s.Now, s.Peak)).Take(MostRows))
         {
             // The same rule as for nodes: the highest load from now on is at least the current one.
-            var (peak, at) = shard.Now > shard.Peak || double.IsNaN(shard.Peak) ? (shard.Now, now) : (shard.Peak, shard.PeakAt ?? now);
-
-            // A primary is its shard, so its row has the server's figure.
-            var primary = Nodes.FirstOrDefault(n => n.IsPrimary && n.Leads.Contains(shard.Id));
+            var spot = Heat.Of(shard);
+            var (peak, at) = spot.Now > spot.Peak || double.IsNaN(spot.Peak) ? (spot.Now, now) : (spot.Peak, spot.PeakAt ?? now);
             rows.Add(new StripRow(
-                Terms.Shard(shard.Id), primary is null ? NameOf(shard.Leader) : "", IndexOf(shard.Leader),
-                primary is null ? Terms.Load(peak) : Show.Percent(Height(CpuOf(primary))),
-                at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
+                spot.Name, Can.HasPrimaries ? "" : NameOf(shard.Leader), IndexOf(shard.Leader), spot.Text(peak),
+                at <= now ? "now" : Zone.Clock(at), spot.IsHot,
                 Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
 
         return new StripModel(
             $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.Peak + r.At))}|{source.FirstForecastColumn}/{source.Times.Count}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
-            $"{Terms.Say("Load of the hottest shards against the sharding threshold.")} {ranked.FirstOrDefault(s => s is { IsHot: true, Shard: not null })?.Describe(now, Zone) ?? "No shard exceeds it"}.",
+            $"Load of the hottest shards over time. {Heat.Count ?? "No hot spot"}.",
             ChartModels.Millis(source.Times), source.FirstForecastColumn, now.ToUnixTimeMilliseconds(), rows);
     }
 

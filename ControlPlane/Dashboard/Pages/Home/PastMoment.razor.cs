@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
 
@@ -50,7 +51,7 @@ public sealed partial class PastMoment
 
     private string HottestShard => strips?.Rows.MaxBy(MeasuredPeak) is { } hot && MeasuredPeak(hot) > 0
         ? $"In the day before, {(Can.HasPrimaries ? hot.Node : hot.Name)} was the hottest shard: "
-            + $"{hot.Peak}{Terms.OfCpu} at {hot.At} ({Terms.Limit} {Terms.Load(Threshold)})." : "";
+            + $"{hot.Peak}{Terms.OfCpu} at {hot.At}." : "";
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -92,13 +93,15 @@ public sealed partial class PastMoment
                 .. rows.Select(r => new StripRow(
                     r.Shard.ToString(), r.Leader, IndexOf(Nodes.FirstOrDefault(node => node.Name == r.Leader)?.Id ?? default),
                     r.Peak < 0 ? Show.Nothing : Terms.Load(r.Values[r.Peak] * Threshold), r.Peak < 0 ? "" : Zone.Clock(source.Times[r.Peak]),
-                    r.Peak >= 0 && r.Values[r.Peak] > 1, Urls.HeatmapOf(r.Shard), [.. r.Values.Select(ChartModels.Known)])),
+                    r.Peak >= 0 && r.Values[r.Peak] * Threshold > LimitOf(r.Shard), Urls.HeatmapOf(r.Shard), [.. r.Values.Select(ChartModels.Known)])),
             ])
         { NowText = Zone.Clock(At) };
 
         int PeakColumn(IReadOnlyList<double> values) => Enumerable.Range(0, source.FirstForecastColumn)
             .Where(c => double.IsFinite(values[c])).OrderByDescending(c => values[c]).FirstOrDefault(-1);
     }
+
+    private double LimitOf(ShardId id) => Shards.FirstOrDefault(shard => shard.Id == id) is { } row ? Heat.Judged(row).Threshold : Threshold;
 
     private double MeasuredPeak(StripRow row) => row.Values.Take(strips!.FirstForecast).Max() ?? 0;
 

@@ -62,9 +62,6 @@ public sealed partial class MigrationsPage
     // An atomic migration is done only when its hand-over is confirmed.
     private int Confirming => Can.RetainsCopies ? 0 : rows.Count(r => r.Status.Phase == MigrationPhase.Cleaning);
 
-    // A rollback is a migration too, but no move that was done.
-    private int DoneCount => rows.Count(r => r.Status.Base == 0 && (Can.RetainsCopies ? r.Status.Phase.IsCommitted() : r.IsIn("finished")));
-
     private ulong Opened => (ulong)(Urls.Number(Move) ?? 0);
 
     private string Listed => State == "failed" ? "cancelled" : States.FirstOrDefault(s => s == State) ?? "running";
@@ -109,7 +106,7 @@ public sealed partial class MigrationsPage
         rate = new ChartModel($"rate|{newest}", $"Recent copy rate, now {Show.ByteRate(s.CopyBytesPerSecond)}.", "bytes")
         {
             Series = [new ChartSeries("copy rate", "accent", "area", times, [.. rates.Select(r => ChartModels.Known(r.CopyBytesPerSecond))])],
-            Limits = [new ChartLimit(s.Limits.ClusterBytesPerSecond, "", "text2")],
+            Limits = [new ChartLimit(s.Limits.ClusterBytesPerSecond, "", "warn")],
         };
         latency = rates.Count(r => double.IsFinite(r.ClientP99Ms)) < 2 ? null : new ChartModel($"p99|{newest}", $"Recent client p99 latency, now {Show.Number(s.ClientP99Ms)} ms.", "ms")
         {

@@ -16,6 +16,9 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
 public sealed partial class FleetPage
 {
     private const int OneScreen = 16;
+
+    /// <summary>Where a shard's limit stands on its bar, so that an excess is visible.</summary>
+    private const double LimitPlace = 0.7;
     private const string MembersName = "members";
     private const string ZonesName = "zones";
 
@@ -26,7 +29,6 @@ public sealed partial class FleetPage
     private static readonly string[] DimensionOrder = ["cpu", "memory", "disk", "network"];
     private IReadOnlyList<MemberRow> members = [];
     private Dictionary<NodeId, MemberRow> memberById = [];
-    private IReadOnlyList<HotSpot> hotSpots = [];
     private ChartModel? slots;
     private ChartModel? comfort;
 
@@ -94,7 +96,7 @@ public sealed partial class FleetPage
     // By name, as everywhere; where they do not fit on a screen, those over a limit come before the others.
     private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), StateOf(n).Text, n.Role ?? "", .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
 
-    private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && s.Peak > s.Threshold)];
+    private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && Heat.Of(s).IsHot)];
 
     // Gossip knows them, but they are not members yet, or no longer.
     private IEnumerable<MemberRow> Strangers => members.Where(m => m.Stage is MemberStage.Joining or MemberStage.Left && IndexOf(m.Id) < 0);
@@ -107,11 +109,14 @@ public sealed partial class FleetPage
         TakeFleet();
         members = Can.HasPrimaries ? [] : [.. MemberQueries.Members()];
         memberById = members.DistinctBy(m => m.Id).ToDictionary(m => m.Id);
-        hotSpots = [.. HotSpot.Rank(Nodes, Shards).Where(s => s.IsHot)];
         slots = Can.HasPrimaries ? MakeSlots(Queries.Map().Epoch) : null;
         comfort = MakeComfort(Forecasts.Latest(LoadMetric.Cpu));
         return Task.CompletedTask;
     }
+
+    // Shards are small, so they get a decimal. A primary reads as it does in the list of nodes.
+    private static string CpuOf(HotSpot spot, double load) =>
+        spot is { Shard: not null, IsOfThreshold: false } ? Show.FinePercent(load) : spot.Text(load);
 
     private (string Text, string Tone) StateOf(NodeRow node) =>
         memberById.TryGetValue(node.Id, out var member) ? MemberWords.Chip(member) : MemberWords.Chip(node);
@@ -128,7 +133,7 @@ public sealed partial class FleetPage
         return new ChartModel($"comfort|{frame.MadeAt.ToUnixTimeSeconds()}|{Nodes.Count}|{Show.Percent(Dimension(highest!, "cpu").Peak)}", "Predicted CPU of each node within the planning horizon against the comfort zone.", "percent")
         {
             Max = Math.Max(1, Nodes.Max(n => n.CpuPeaks.Count == 0 ? 0 : n.CpuPeaks.Max() / n.Capacity.CpuMillicores)),
-            Limits = [new ChartLimit(limit, Show.Percent(limit), "text2")],
+            Limits = [new ChartLimit(limit, $"comfort zone {Show.Percent(limit)}", "warn")],
             Series = [.. Lines.Select(n => new ChartSeries(
                 n.Name, $"node{(IndexOf(n.Id) % Tokens.NodeColours) + 1}", "line", [.. ChartModels.Millis(n.CpuStarts)],
                 [.. n.CpuPeaks.Take(n.CpuStarts.Count).Select(p => ChartModels.Known(p / n.Capacity.CpuMillicores))], ComfortWords.Over(n).Count > 0 ? 2.5 : 1.25)

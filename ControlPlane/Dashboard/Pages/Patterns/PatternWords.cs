@@ -44,19 +44,6 @@ internal static class PatternWords
 
     public static IEnumerable<ShardId> Shards(IEnumerable<SegmentId> segments, ShardMap map) => segments.Where(s => s.Value < map.SegmentCount).Select(map.OwnerOf).Distinct().Order();
 
-    /// <summary>Whether a server measured any of these keys; the others were sampled.</summary>
-    public static bool AnyMeasured(IEnumerable<HotKeyView> keys) => keys.Any(k => k.Node is not null);
-
-    /// <summary>The heading of the column of <see cref="HotKeyView.Share"/>.</summary>
-    public static string ShareHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Estimated share" : "Share, at least";
-
-    /// <summary>The tooltip of that column.</summary>
-    public static string ShareHint(IEnumerable<HotKeyView> keys) =>
-        AnyMeasured(keys) ? "Estimated share of the segment's load" : "Lower bound of the key's share of its segment's requests";
-
-    /// <summary>The heading of the column of <see cref="Seen"/>.</summary>
-    public static string SeenHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Observed" : "Samples";
-
-    /// <summary>How often a key was sampled, or its share of the node that measured it.</summary>
-    public static string Seen(HotKeyView key) => key.ShareOfNode is { } share ? $"{Show.Percent(share)} of node" : Between(key.Least, key.Most);
+    /// <summary>How often a key was sampled. A server's own tracking takes no samples.</summary>
+    public static string Seen(HotKeyView key) => key.ShareOfNode is null ? Between(key.Least, key.Most) : "tracked by the server";
 }

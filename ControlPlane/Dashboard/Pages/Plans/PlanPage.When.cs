@@ -98,10 +98,10 @@ public sealed partial class PlanPage
         var recent = load.Times.Select((t, i) => (t, i)).Where(x => x.t >= now.AddHours(-3)).Select(x => x.i).ToArray();
         var cut = load with { Times = [.. recent.Select(i => load.Times[i])], Measured = [.. recent.Select(i => load.Measured[i])] };
         var start = MayChooseStart ? StartTime : summary.StartAt;
+        var overload = ChartModels.FirstOverload(Heat);
         return ChartModels.Fan(cut, now, $"when|{summary.Id}|{summary.State}|{now.ToUnixTimeSeconds() / 60}|{start?.ToUnixTimeSeconds()}", "Forecast cluster load, with the plan's start time.", "cores", 1000) with
         {
-            Marks = start > now ? [new ChartMark(start.Value.ToUnixTimeMilliseconds(), $"start {Zone.Clock(start.Value)}", "after")] : [],
-            Spans = ChartModels.FirstOver(Shards, Terms),
+            Marks = start > now ? [new ChartMark(start.Value.ToUnixTimeMilliseconds(), $"start {Zone.Clock(start.Value)}", "after"), .. overload] : overload,
         };
     }
 }

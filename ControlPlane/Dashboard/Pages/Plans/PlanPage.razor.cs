@@ -91,9 +91,6 @@ public sealed partial class PlanPage
 
     private bool ShowsMemory => plan!.Nodes.Any(n => n.MemoryBefore is not null);
 
-    // Reasons help to decide. Afterwards, a row shows its reason when it is opened.
-    private bool ShowsReasons => !plan!.Summary.State.IsEnded() && plan.Summary.Kind != PlanKinds.Manual;
-
     private bool ShowsStarts => plan!.Summary.State != PlanState.Proposed;
 
     private bool IsPinned => Settings.Current().Values.Constraints.Any(c => c.Enabled && c.Name == MovePins.NameOf(plan!.Summary.Id));
@@ -401,6 +398,9 @@ public sealed partial class PlanPage
 
     private string StateOf(string? outcome, bool hasBegun, DateTimeOffset? at) => Show.Sentence(outcome ?? (hasBegun ? "running"
         : PlanStates.IsEnded(plan!.Summary.State) ? Show.Nothing : at > Queries.Summary().Now ? $"starts {Begin(at, false)}" : Begin(null, false)));
+
+    private string PeakOf(PlanMove move) => Nodes.FirstOrDefault(n => n.Id == move.FromNode)?.Capacity.CpuMillicores is > 0 and { } capacity
+        ? Show.FinePercent(move.Move.PeakMillicores / capacity) : Terms.Load(move.Move.PeakMillicores);
 
     private string Slots(PlanMove move)
     {

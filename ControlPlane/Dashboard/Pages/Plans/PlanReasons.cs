@@ -91,17 +91,18 @@ internal sealed class PlanReasons(ClusterTerms terms)
         {
             // It starts one point early, so that the two lines part visibly.
             var first = Math.Max(0, timeline.Measured.Count(p => p.At < timeline.AppliedAt) - 1);
-            series.Add(Line("Without this plan", "err", [.. timeline.Measured.Skip(first)], p => p.Without));
+            series.Add(Line("Without this plan", "forecast", [.. timeline.Measured.Skip(first)], p => p.Without));
         }
 
-        var measured = timeline.MapAssumed ? "Measured (shard map partly assumed)" : "Measured";
+        var measured = (isOutcome ? "Measured with this plan" : "Measured") + (timeline.MapAssumed ? " (shard map partly assumed)" : "");
         series.Add(Line(measured, isOutcome ? "after" : "text2", timeline.Measured, p => p.With) with { Kind = "area" });
         if (timeline.Forecast.Count > 0)
         {
             var shown = Relevant(timeline, spot.Limit, now);
-            TimelinePoint[] ahead = [shown[0] with { At = now }, .. shown, shown[^1] with { At = shown[^1].At + (shown[^1].Span / 2) }];
-            series.Add(Line("Forecast without this plan", "err", ahead, p => p.Without) with { Dashed = true, Step = "middle" });
-            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true, Step = "middle" });
+            var later = shown.Skip(1).Select(p => p with { At = p.At - (p.Span / 2) });
+            TimelinePoint[] ahead = [shown[0] with { At = now }, .. later, shown[^1] with { At = shown[^1].At + (shown[^1].Span / 2) }];
+            series.Add(Line("Forecast without this plan", "forecast", ahead, p => p.Without) with { Dashed = true, Step = "end" });
+            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true, Step = "end" });
         }
 
         var sums = series.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s.Times.LastOrDefault()}:{s.Values.Sum():0.000}"));
@@ -110,7 +111,7 @@ internal sealed class PlanReasons(ClusterTerms terms)
         return new ChartModel(key, words, spot.IsNode || terms.HasCapacity ? "percent" : "mcore")
         {
             Series = series.ConvertAll(line => line with { Values = [.. line.Values.Select(value => value / whole)] }),
-            Limits = [new ChartLimit(spot.Limit / whole, $"{PlanPhrases.Limit(spot).Name} {Value(spot, spot.Limit)}", "text2")],
+            Limits = [new ChartLimit(spot.Limit / whole, $"{PlanPhrases.Limit(spot).Name} {Value(spot, spot.Limit)}", "warn")],
             Marks = timeline.AppliedAt is { } at ? [new ChartMark(at.ToUnixTimeMilliseconds(), "plan applied", "accent")] : [],
             Now = timeline.Forecast.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
         };

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
@@ -15,6 +16,7 @@ public sealed partial class PlansPage
     private IReadOnlyList<PlanSummary> plans = [];
     private IReadOnlyList<AutoApplyPolicy> policies = [];
     private ChartModel? busiest;
+    private string? charted;
     private bool making;
 
     /// <summary>"waiting", "scheduled", "running" or "past"; null: all.</summary>
@@ -41,26 +43,6 @@ public sealed partial class PlansPage
     private string? StateWord => States.Skip(1).Contains(State) ? State : null;
 
     private IEnumerable<PlanSummary> Shown => plans.Where(p => StateWord is null || StateOf(p) == StateWord).OrderBy(p => Rank(p.State)).ThenByDescending(p => p.MadeAt);
-
-    // Of looks in a row that found nothing to do for one reason, the newest says it all.
-    private (List<PastRow> Rows, int Alike) Past
-    {
-        get
-        {
-            var all = Ended;
-            var rows = all.Where((row, i) => i == 0 || !row.IsNothing || !all[i - 1].IsNothing || row.Headline != all[i - 1].Headline).ToList();
-            return (rows, all.Count - rows.Count);
-        }
-    }
-
-    private List<PastRow> Ended => [.. Shown.Where(p => !IsCard(p)).Select(p => new PastRow(
-        Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.ActionCount, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
-        p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came)
-    {
-        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.StatedAt)).TrimEnd('.')
-            .Replace(" is predicted", " was predicted", StringComparison.Ordinal),
-        ReplacedBy = p.ReplacedBy,
-    })];
 
     private List<NamedCall> Calls => !CanOperate ? [] :
     [
@@ -110,12 +92,14 @@ public sealed partial class PlansPage
         plans = await Plans.ListAsync(cancellation);
         policies = await Plans.PoliciesAsync(cancellation);
         TakeFleet();
-        busiest = plans.FirstOrDefault(p => p.State == PlanState.Proposed && p.IsForLoad) is { } waits ? PlanCharts.Busiest(Nodes, waits.Id) : null;
+        charted = plans.FirstOrDefault(p => p.State == PlanState.Proposed && p is { IsForLoad: true, HotSpots.Count: > 0 } && IsForForecast(p))?.Id;
+        busiest = charted is null ? null : PlanCharts.Busiest(Nodes, charted);
     }
 
     private string StateText(string state) => state switch
     {
-        "all" => $"All {plans.Count}",
+        "all" => "All",
+        "past" => $"Past {plans.Count(PlanResult.HasRun)}",
         _ => $"{Show.Sentence(state)} {plans.Count(p => StateOf(p) == state)}",
     };
 
@@ -128,7 +112,7 @@ public sealed partial class PlansPage
         making = false;
         await ReloadAsync();
         var isNeeded = plans.All(p => p.Id != outcome.Id || p.State != PlanState.NothingToDo);
-        Snackbar.Tell(!outcome.Done ? outcome.Detail : isNeeded ? "Proposed a plan" : "Nothing to do: see the latest entry for the reason", outcome.Done ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(!outcome.Done ? outcome.Detail : isNeeded ? "Proposed a plan" : "Nothing to do: the page gives the reason", outcome.Done ? Severity.Normal : Severity.Warning);
     }
 
     private async Task ApproveAsync(PlanSummary plan, DateTimeOffset? at)
@@ -157,8 +141,6 @@ public sealed partial class PlansPage
         await ReloadAsync();
     }
 
-    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText(plan.Drift ?? plan.Reason, plan.StatedAt));
-
     private string StateWords(PlanSummary plan) => plan.State == PlanState.Scheduled && plan.StartAt is { } at ? $"Scheduled {Zone.When(at, Queries.Summary().Now)}" : plan.State.Label();
 
     // The advice of an older plan names a size that the cluster no longer has.
@@ -171,6 +153,7 @@ public sealed partial class PlansPage
         not PlanState.Proposed => plan.State.Label(),
         _ when plan.LeftToPolicy => "A policy approves its moves when they are due",
         _ when plan.PolicyVerdict.Length == 0 || !plan.IsForLoad || !ActivePolicies.Any() => "Needs approval",
+        _ when Queries.Summary().AdviceOnly is not null => "Needs approval",
         _ => $"Needs approval: {Zone.InText(plan.PolicyVerdict, Queries.Summary().Now)}",
     };
 
@@ -186,27 +169,6 @@ public sealed partial class PlansPage
 
     private static int Rank(PlanState state) => state switch { PlanState.Proposed => 0, PlanState.Running => 1, PlanState.Approved or PlanState.Scheduled => 2, _ => 3 };
 
-    // A tenth more than promised is more than the forecast's own error.
-    private static bool IsMissed(double? promised, double? came) => came > 1.1 * promised;
-
-    private static string MovesText(PlanSummary plan)
-    {
-        if (plan.State is PlanState.Halted or PlanState.Failed or PlanState.Done && plan.MovesDone < plan.ActionCount)
-        {
-            return $"{plan.MovesDone} of {plan.ActionCount}";
-        }
-
-        return plan is { Moves: > 0, Transfers: > 0 }
-            ? $"{Show.Count(plan.Moves)} + {Show.Of(plan.Transfers, "transfer")}"
-            : Show.Count(plan.ActionCount);
-    }
-
-    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string? Kind, string By, PlanAftermath? Came)
-    {
-        public required string Headline { get; init; }
-
-        public string? ReplacedBy { get; init; }
-
-        public bool IsNothing => State == PlanState.NothingToDo.Label();
-    }
+    // The likely forecast shows nothing of a risk or a past overload. Such a plan's reason has its figures.
+    private static bool IsForForecast(PlanSummary plan) => plan.Findings is not [{ Kind: FindingKind.Risk or FindingKind.PastOverload }, ..];
 }

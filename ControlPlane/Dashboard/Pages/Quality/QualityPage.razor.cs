@@ -233,7 +233,7 @@ public sealed partial class QualityPage
     {
         var (view, number) = (Settings.Current(), Array.IndexOf(Models, model) - 1);
         var outcome = await Settings.SaveAsync(
-            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Choices[number] }, view.Etag, UserName, "model changed on the Forecast quality page", Gone);
+            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Choices[number] }, view.Etag, UserName, "model changed on the Forecast page", Gone);
         Snackbar.Add(!outcome.Done ? outcome.Detail : number < 0 ? "Forecasts use the ensemble again" : $"Forecasts use only {model} until you reset the model to auto", outcome.Done ? Severity.Normal : Severity.Warning);
         if (outcome.Done)
         {

@@ -11,7 +11,7 @@ internal static class TimelineCharts
 {
     public const int MaxLines = 8;
 
-    /// <summary>More would hide the curves. The list below the charts has all.</summary>
+    /// <summary>More would hide the curves. The list of events has all.</summary>
     private const int MaxMarks = 30;
 
     private const string HitRate = "Hit rate";
@@ -74,9 +74,10 @@ internal static class TimelineCharts
 
         // Overlapping tints would hide the curves, so each incident is drawn only until the next one begins.
         var until = last;
-        foreach (var incident in focus is null ? view.Incidents.Take(MaxMarks).OrderByDescending(i => i.Since).ToList() : [focus])
+        var felt = view.Incidents.Where(incident => incident is { IsAboutPlan: false, Group: not CauseGroup.Other });
+        foreach (var incident in focus is null ? felt.Take(MaxMarks).OrderByDescending(i => i.Since).ToList() : [focus])
         {
-            var (start, end) = (Within(incident.Since), Math.Min(until, Within(incident.ResolvedAt)));
+            var (start, end) = (Within(incident.Since), Math.Min(until, Within(incident.OverAt)));
             yield return new ChartSpan(start, end, $"incident {incident.Id}", TimelineEntry.ToneOf(incident));
             until = start;
         }

@@ -136,7 +136,7 @@ public sealed partial class WhatIfPage
     private static ChartModel ChartOf(WhatIfRun of) => new($"what-if|{of.Id}", $"CPU of the busiest node over {Show.Of(of.Change.Days, "day")} under each strategy.", "percent")
     {
         Series = [.. of.Columns.Select(c => new ChartSeries(Name(c.Policy), Tone(c.Policy), "line", ChartModels.Millis(c.Starts), [.. c.Busiest.Select(b => b > 0 ? ChartModels.Known(b) : null)], c.Policy == "plan" ? 2 : 1.3))],
-        Limits = [new ChartLimit(of.ComfortZone, Show.Percent(of.ComfortZone), "text2")],
+        Limits = [new ChartLimit(of.ComfortZone, Show.Percent(of.ComfortZone), "warn")],
     };
 
     // The same nodes in every column: those with the highest peaks under any policy.
@@ -162,10 +162,8 @@ public sealed partial class WhatIfPage
 
     private static string Tone(string policy) => policy switch
     {
-        "noMove" => "err", "reactive" => "warn", "plan" => "after", "thisPlan" => "accent", _ => "ok",
+        "noMove" => "forecast", "reactive" => "node2", "plan" => "after", "thisPlan" => "node1", _ => "node5",
     };
-
-    private static string Lower(string text) => char.ToLowerInvariant(text[0]) + text[1..];
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)

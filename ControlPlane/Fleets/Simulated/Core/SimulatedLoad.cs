@@ -101,7 +101,7 @@ internal sealed class SimulatedLoad(
     }
 
     private static double[] WithNoise(DemoProfile profile, DateTimeOffset at, long tick) =>
-        [.. profile.Rates(at).Select((rate, segment) => Math.Max(0, rate * profile.NoiseOf(segment, tick)))];
+        [.. profile.Rates(at).Select((rate, segment) => Math.Max(0, rate * profile.Noise.NoiseOf(segment, tick)))];
 
     private static double Lead(double rate) => rate * ((Cost.Read * (1 - WriteShare)) + (Cost.Write * WriteShare));
 

@@ -218,8 +218,9 @@ internal sealed class IncidentTracker
             condition = Snapshot(timer, seen.Now) with { Since = condition.Since };
         }
 
-        // A single stall may turn out to be the first of many, whose cause is clearer.
-        if (timer.Condition is { IsPast: false } now && now.Rule == ConditionTable.Stalls && now.Title != condition.Title)
+        // A single stall may turn out to be the first of many, whose cause is clearer. A waiting plan may be replaced.
+        if (timer.Condition is { IsPast: false } now && now.Title != condition.Title
+            && (now.Rule == ConditionTable.Stalls || now.Rule == ConditionTable.PlanWaiting))
         {
             condition = condition with { Title = now.Title, Evidence = now.Evidence, Cause = now.Cause };
         }

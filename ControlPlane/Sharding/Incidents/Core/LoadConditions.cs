@@ -89,7 +89,7 @@ internal sealed class LoadConditions(
         {
             var (name, leader) = (shard.Shard.ToString(), LeaderOf(shard.Shard));
             var evidence = $"Its load is {terms.PlainLoad(shard.Now)} (limit {terms.PlainLoad(board.ThresholdMillicores)}).";
-            var condition = ConditionTable.ShardOverload.On(leader, $"{Label(shard.Shard)} exceeds its {Threshold()}", evidence) with
+            var condition = ConditionTable.ShardOverload.On(leader, $"{Label(shard.Shard)} exceeds its sharding threshold", evidence) with
             {
                 Instance = name,
                 Cause = MainCause.OfCpu(terms, leader),
@@ -106,7 +106,7 @@ internal sealed class LoadConditions(
                     Rule = ConditionTable.HotKey,
                     Title = $"Hot key in {terms.Segment(hottest.Segment.Value)}",
                     Evidence = $"{condition.Title}, and no migration can split one key. {ConditionTable.HotKey.Remedy}",
-                    Cause = $"{key.Key} causes about {Words.Percent(key.Share)} of {terms.Say("the segment's load")}.",
+                    Cause = $"{key.Key} takes about {terms.PlainLoad(key.Share * hottest.Now)}{terms.OfCpu}.",
                     Page = new PageLink(Urls.Segment(hottest.Segment), "View hot keys"),
                 };
             }
@@ -131,7 +131,7 @@ internal sealed class LoadConditions(
 
         foreach (var shard in shards.Where(shard => shard.CrossesAt is not null))
         {
-            var title = $"{Label(shard.Shard)} is predicted to exceed its {Threshold()}";
+            var title = $"{Label(shard.Shard)} is predicted to exceed its sharding threshold";
             yield return Of(LeaderOf(shard.Shard), shard.Shard.ToString(), title, shard.CrossesAt);
         }
 
@@ -185,6 +185,4 @@ internal sealed class LoadConditions(
     private string Label(string node) => $"{Show.Sentence(terms.Nouns.Server)} {node}";
 
     private string Label(ShardId shard) => $"{(terms.HasPrimaries ? "Primary" : "Shard")} {terms.Shard(shard)}";
-
-    private string Threshold() => terms.Say("sharding threshold");
 }

@@ -19,7 +19,7 @@ public sealed class ComfortWordsTests
     [Fact]
     public void What_is_not_predicted_is_judged_by_what_is_measured()
     {
-        NodeRow[] nodes = [Node("n1", memory: 0.95), Node("n2", peak: 0.9), Node("n3", now: 1.3)];
+        NodeRow[] nodes = [Node("n1", memory: 0.95), Node("n2", peak: 0.9), Node("n3", now: 0.5)];
 
         Assert.Equal("1 of 3 nodes stays within its comfort zone", ComfortWords.Inside(nodes));
         Assert.Equal("cpu", Assert.Single(ComfortWords.Over(Node("n3", now: 1.3, peak: double.NaN))).Name);

@@ -149,9 +149,10 @@ public sealed class PeerTests : IDisposable
     public void The_next_overload_is_the_earliest_of_shards_and_nodes()
     {
         var now = FakeCapacity.Midnight;
-        ShardRow Shard(double load, int hour) => new(default, default, default, [], 1, 0, 0, 0, load, 0, null, 100, now.AddHours(hour));
+        ShardRow Shard(double load, int hour) =>
+            new(new((ushort)hour), default, default, [], 1, 0, 0, 0, load, 0, null, 100, now.AddHours(hour));
         NodeRow Node(DimensionUse use) =>
-            new(default, "n", "", default, null!, null!, [use], [], [], "", 0, [], new Dictionary<string, int>())
+            new(default, "n", "", NodeHealth.Alive, new(100, 1, 0, 0), null!, [use], [], [], "", 0, [], new Dictionary<string, int>())
             {
                 CpuStarts = [now, now.AddHours(2)],
             };

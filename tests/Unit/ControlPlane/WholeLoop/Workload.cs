@@ -7,7 +7,7 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 /// <summary>A scenario's load as requests per second of each segment. The noise depends only on the time, so runs repeat exactly.</summary>
 internal sealed class Workload(TenantLoad load, int tenants, bool hasSlowNoise)
 {
-    private static readonly DemoProfile Noise = new(Topology.Segments, Scenario.Zero, 0, 0, seed: 1);
+    private static readonly SeededNoise Noise = new(seed: 1);
     private static readonly double RequestsPerNode = Topology.NodeMillicores * 1000 / SimulatedLoad.MicrosPerRequest(1);
 
     /// <summary>Without noise.</summary>

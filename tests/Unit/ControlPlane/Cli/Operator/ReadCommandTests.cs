@@ -44,7 +44,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
         var unknown = await Viewer.RunAsync("explain", "10.0.0.9:6379");
 
         Assert.Contains(
-            "about 64 %\tCLUSTER NODES, which belongs to no key. No move changes that.", known.Output, StringComparison.Ordinal);
+            "about 58 %\tCLUSTER NODES, which belongs to no key. No move changes that.", known.Output, StringComparison.Ordinal);
         Assert.Contains(@"the hot key k\x1b[2J.", known.Output, StringComparison.Ordinal);
         Assert.Contains("No slow log.", known.Error, StringComparison.Ordinal);
         Assert.Contains("There is no node 10.0.0.9:6379", unknown.Error, StringComparison.Ordinal);
@@ -107,6 +107,26 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
         var result = await new CommandRun(server) { Handler = handler }.RunAsync("status");
 
         Assert.Equal((ExitCodes.Ok, "Incident\tClients do not follow"), (result.ExitCode, result.Lines[^1]));
+    }
+
+    [Fact]
+    public async Task Status_and_shards_judge_a_primary_by_its_comfort_zone()
+    {
+        var handler = new CannedHandler(request => request.RequestUri!.Segments[^1] switch
+        {
+            "nodes" => """
+                [{"name":"a:1","role":"primary","state":"alive","capacity":{"cpuMillicores":1000},"leads":["s-01"],"cpuPeaks":[],
+                "dimensions":[{"name":"cpu","now":0.79,"peak":0.79,"comfortZone":0.7}]}]
+                """,
+            "shards" => """[{"id":"s-01","keys":1,"replicas":[],"now":770,"peak":770,"threshold":840}]""",
+            _ => """{"name":"eu","status":"ok"}""",
+        });
+
+        var status = await new CommandRun(server) { Handler = handler }.RunAsync("status");
+        var shards = await new CommandRun(server) { Handler = handler }.RunAsync("shards");
+
+        Assert.Equal("Hot spot\ta:1 exceeds its CPU comfort zone (79 % now)", status.Lines[^1].Replace('\u00A0', ' '));
+        Assert.Contains("790m\t790m\t700m", shards.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class DemoProfileTests
     public void The_generated_history_has_whole_hours_of_both_tiers_and_is_marked()
     {
         var profile = new DemoProfile(64, TestClock.Start, 400, 2500, 1);
-        var rows = DemoHistory.Of(profile, TestClock.Start.AddHours(-2), TestClock.Start, 64, new DemoOptions(), (20, 60, 30), 144, 9).SelectMany(r => r).ToList();
+        var rows = DemoHistory.Of(profile.Rates, profile.Noise, TestClock.Start.AddHours(-2), TestClock.Start, 64, new DemoOptions(), (20, 60, 30), 144, 9).SelectMany(r => r).ToList();
 
         Assert.Equal((24 * 6, 2 * 6), (rows.Count(r => r.Tier == (byte)HistoryTier.FiveMinutes), rows.Count(r => r.Tier == (byte)HistoryTier.Hour)));
         Assert.All(rows, r => Assert.Equal(9, r.Source));
@@ -71,7 +71,7 @@ public sealed class DemoProfileTests
     [InlineData(400)]
     public void Requests_are_counted_as_they_come_by_chance(double expected)
     {
-        double[] counts = [.. Enumerable.Range(0, 40_000).Select(tick => Profile.CountOf(5, tick * 300L, expected))];
+        double[] counts = [.. Enumerable.Range(0, 40_000).Select(tick => Profile.Noise.CountOf(5, tick * 300L, expected))];
         var mean = counts.Average();
 
         Assert.Equal(1, mean / expected, 0.05);

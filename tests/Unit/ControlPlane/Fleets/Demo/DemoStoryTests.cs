@@ -10,31 +10,34 @@ public sealed class DemoStoryTests
     private static readonly DateTimeOffset Origin = TestClock.Start;
 
     [Fact]
-    public void The_story_follows_the_first_plan_through_its_peak_to_the_comparison()
+    public void The_story_follows_the_first_plan_into_the_sale()
     {
         var done = Plan("a", PlanState.Done, 0.1);
 
         Assert.Equal(DemoStage.Preparing, At(0).Stage);
         Assert.Equal(DemoStage.Preparing, At(0.2, Plan("r", PlanState.Proposed, 0.1) with { Kind = "reactive" }).Stage);
-        Assert.Equal(new(DemoStage.PlanWaiting, "a", Origin.AddHours(5)), At(0.2, Plan("a", PlanState.Proposed, 0.1)));
+        Assert.Equal(new(DemoStage.PlanWaiting, "a", Origin.AddHours(1)), At(0.2, Plan("a", PlanState.Proposed, 0.1)));
         Assert.Equal(DemoStage.Scheduled, At(0.3, Plan("a", PlanState.Scheduled, 0.1)).Stage);
         Assert.Equal(DemoStage.Migrating, At(0.3, Plan("a", PlanState.Running, 0.1)).Stage);
-        Assert.Equal(DemoStage.AwaitingPeak, At(4.9, done).Stage);
-        Assert.Equal(DemoStage.AtPeak, At(5, done).Stage);
-        Assert.Equal(DemoStage.PeakPassed, At(7.5, done, Plan("b", PlanState.Proposed, 6)).Stage);
-        Assert.Equal(DemoStage.Comparing, At(10, done).Stage);
-        Assert.Equal(DemoStage.Ended, At(16, done).Stage);
+        Assert.Equal(DemoStage.AwaitingSale, At(0.9, done).Stage);
+        Assert.Equal(DemoStage.SaleOpen, At(1, done).Stage);
+        Assert.Equal(DemoStage.Measured, At(1.5, done, Plan("b", PlanState.Proposed, 1.2)).Stage);
+        Assert.Equal(DemoStage.Ended, At(20, done).Stage);
     }
 
     [Fact]
-    public void The_peak_is_said_to_have_passed_only_once_its_load_has_halved()
+    public void Every_step_has_a_button_that_leads_on_and_the_tour_ends_on_the_heatmap()
     {
-        var profile = new DemoProfile(16, DemoStory.WorkloadOrigin(Origin), 0, 100, seed: 1) { BandOnWeekends = 1 };
-        var hours = Enumerable.Range(0, 160).Select(tenths => tenths / 10.0);
+        foreach (var stage in Enum.GetValues<DemoStage>().Where(stage => stage != DemoStage.Ended))
+        {
+            foreach (var path in (string[])["", "fleet", "plans/abcd", "migrations", "heatmap"])
+            {
+                var step = TourStep.Of(new(stage, "abcd", Origin), path, "14:00")!;
 
-        var passed = hours.First(hour => At(hour, Plan("a", PlanState.Done, 0)).Stage == DemoStage.PeakPassed);
-
-        Assert.InRange(profile.Rates(Origin.AddHours(passed)).Sum(), 1, 50);
+                Assert.Equal(step.Action == TourAction.Open, step.Url is not null && Urls.Rooted(step.Url) != $"/{path}");
+                Assert.Equal(stage == DemoStage.Measured && path == "heatmap", step.Action == TourAction.Finish);
+            }
+        }
     }
 
     [Fact]
@@ -50,18 +53,18 @@ public sealed class DemoStoryTests
     {
         Assert.Equal(DemoStage.Ended, At(0.2, Plan("a", PlanState.Rejected, 0.1)).Stage);
         Assert.Equal(DemoStage.Ended, At(1).Stage);
-        Assert.Equal(DemoStage.Ended, At(5.1, Plan("a", PlanState.Proposed, 0.1)).Stage);
+        Assert.Equal(DemoStage.Ended, At(1.1, Plan("a", PlanState.Proposed, 0.1)).Stage);
         Assert.Equal(144, DemoStory.Factor(DemoStage.Ended, copying: true, 144));
     }
 
     [Fact]
     public void The_clock_is_slow_while_the_first_plan_waits_or_copies()
     {
-        Assert.Equal(4, DemoStory.Factor(DemoStage.PlanWaiting, copying: false, 144));
+        Assert.Equal(2, DemoStory.Factor(DemoStage.PlanWaiting, copying: false, 144));
         Assert.Equal(1, DemoStory.Factor(DemoStage.PlanWaiting, copying: false, 1));
-        Assert.Equal(4, DemoStory.Factor(DemoStage.Migrating, copying: true, 144));
+        Assert.Equal(2, DemoStory.Factor(DemoStage.Migrating, copying: true, 144));
         Assert.Equal(144, DemoStory.Factor(DemoStage.Migrating, copying: false, 144));
-        Assert.Equal(144, DemoStory.Factor(DemoStage.Comparing, copying: false, 144));
+        Assert.Equal(1000, DemoStory.Factor(DemoStage.AwaitingSale, copying: false, 144));
     }
 
     [Theory]
@@ -72,9 +75,9 @@ public sealed class DemoStoryTests
     [InlineData("plans/abcd1234", 2, null)]
     public void The_tour_links_to_the_waiting_plan_from_every_other_page(string path, int number, string? link)
     {
-        var step = TourStep.Of(new(DemoStage.PlanWaiting, "abcd1234"), path, "14:00", canRollBack: true)!;
+        var step = TourStep.Of(new(DemoStage.PlanWaiting, "abcd1234"), path, "14:00")!;
 
-        Assert.Equal((number, link), (step.Number, step.Link?.Url));
+        Assert.Equal((number, link), (step.Number, step.Url));
     }
 
     private static DemoProgress At(double hours, params PlanSummary[] plans) => DemoStory.Of(plans, Origin, Origin.AddHours(hours));

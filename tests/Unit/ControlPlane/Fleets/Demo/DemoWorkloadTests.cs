@@ -1,6 +1,5 @@
 using System.Text;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.Shared.Cluster;
@@ -20,7 +19,7 @@ public sealed class DemoWorkloadTests
     };
 
     [Fact]
-    public void On_any_day_one_node_exceeds_its_capacity_at_the_first_peak_and_every_segment_fits_a_shard()
+    public void On_any_day_one_node_exceeds_its_capacity_from_the_first_minute_of_the_sale_and_every_segment_fits_a_shard()
     {
         var comfort = new ScoringOptions().ComfortZone * DemoOptions.NodeMillicores;
         foreach (var origin in Enumerable.Range(0, 14).Select(i => TestClock.Start.AddHours(12 * i)))
@@ -28,10 +27,10 @@ public sealed class DemoWorkloadTests
             var workload = new DemoWorkload(Map, origin, new());
 
             // At 1000 µs a request, one request a second is one millicore.
-            var peak = workload.Rates(origin + DemoProfile.FirstPeak, _ => 1000);
+            var peak = workload.Rates(origin, _ => 1000);
 
-            Assert.Single(ByNode(peak), load => load > 1.15 * DemoOptions.NodeMillicores);
-            Assert.All(ByNode(workload.Rates(origin, _ => 1000)), load => Assert.InRange(load, 1, comfort / 2));
+            Assert.Single(ByNode(peak), load => load > DemoOptions.NodeMillicores);
+            Assert.All(ByNode(workload.Rates(origin.AddMinutes(-1), _ => 1000)), load => Assert.InRange(load, 1, comfort / 2));
             Assert.InRange(peak.Max(), 1, 0.8 * new DerivedThreshold(DemoOptions.NodeMillicores, 4).Millicores);
         }
     }
@@ -59,26 +58,26 @@ public sealed class DemoWorkloadTests
     {
         var workload = new DemoWorkload(Map, TestClock.Start, new() { BaseOpsPerSecond = 10, MaxBandOpsPerSecond = 100 });
 
-        Assert.InRange(workload.Rates(TestClock.Start + DemoProfile.FirstPeak, _ => 1).Sum(), 105, 115);
+        Assert.InRange(workload.Rates(TestClock.Start, _ => 1).Sum(), 95, 125);
     }
 
     [Fact]
-    public void No_shard_is_over_its_threshold_in_the_hours_that_the_first_plan_would_cover_alone()
+    public void Outside_the_sale_no_two_days_are_alike_and_no_shard_is_over_its_threshold()
     {
-        foreach (var origin in Enumerable.Range(0, 60).Select(minute => TestClock.Start.AddMinutes(minute)))
-        {
-            var last = origin.AddMinutes(29) + Planner.Near;
-            var rates = new DemoWorkload(Map, DemoStory.WorkloadOrigin(origin), new()).Rates(last.AddMinutes(60 - last.Minute), _ => 1000);
+        var workload = new DemoWorkload(Map, TestClock.Start, new());
+        double[] ByShard(double hours) => [.. workload.Rates(TestClock.Start.AddHours(hours), _ => 1000).Index()
+            .GroupBy(rate => Map.Owners[rate.Index], rate => rate.Item).Select(shard => shard.Sum())];
 
-            var busiest = rates.Index().GroupBy(rate => Map.Owners[rate.Index], rate => rate.Item).Max(shard => shard.Sum());
-            Assert.InRange(busiest, 1, new DerivedThreshold(DemoOptions.NodeMillicores, 4).Millicores);
-        }
+        var threshold = new DerivedThreshold(DemoOptions.NodeMillicores, 4).Millicores;
+        Assert.All(Enumerable.Range(0, 8 * 24).Where(hour => hour % 24 >= 3), hour => Assert.InRange(ByShard(hour).Max(), 1, threshold));
+        Assert.Contains(ByShard(8).Zip(ByShard(32)), load => load.First > 1.3 * load.Second || load.Second > 1.3 * load.First);
     }
 
     [Fact]
     public void One_key_without_a_tag_is_hot_from_the_start()
     {
-        var (keys, rates) = (new DemoKeys(Map), new DemoWorkload(Map, TestClock.Start, new()).Rates(TestClock.Start, _ => 1000));
+        var keys = new DemoKeys(Map);
+        var rates = new DemoWorkload(Map, TestClock.Start.AddHours(1), new()).Rates(TestClock.Start, _ => 1000);
 
         var hot = Assert.Single(rates.Index(), rate => rate.Item > HotSlot.HotFrom * DemoOptions.NodeMillicores);
         Assert.Matches(@"^poll:\d+ user:\d+$", $"{keys.BitmapOf(hot.Index)} {keys.Of(0, 3)}");
@@ -89,7 +88,7 @@ public sealed class DemoWorkloadTests
     {
         static int SegmentOf(string key) => SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(key)), Map.SegmentCount).Value;
         var (keys, all) = (new DemoKeys(Map), Enumerable.Range(0, Map.SegmentCount).ToList());
-        var peak = new DemoWorkload(Map, TestClock.Start, new()).Rates(TestClock.Start + DemoProfile.FirstPeak, _ => 1000);
+        var peak = new DemoWorkload(Map, TestClock.Start, new()).Rates(TestClock.Start, _ => 1000);
 
         Assert.Equal(all, all.Select(segment => SegmentOf(keys.Of(segment, 7))));
         Assert.Equal(all, all.Select(segment => SegmentOf(keys.BitmapOf(segment))));

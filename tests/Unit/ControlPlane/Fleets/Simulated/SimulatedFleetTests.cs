@@ -54,7 +54,7 @@ public sealed class SimulatedFleetTests : IDisposable
         var middle = TestClock.Start.AddMinutes(-2.5);
         var lived = load.Reports(fleet.State.ClusterId, fleet.State.Map, [], false, middle, TestClock.Start.AddMinutes(-5).ToUnixTimeMilliseconds(), 1000, 7, 1).SelectMany(r => r.Segments).ToArray();
 
-        var frames = DemoHistory.Of(profile, TestClock.Start.AddHours(-1), TestClock.Start, 64, SimulatedLoad.Requests, SimulatedLoad.Cost, 1, 9)
+        var frames = DemoHistory.Of(profile.Rates, profile.Noise, TestClock.Start.AddHours(-1), TestClock.Start, 64, SimulatedLoad.Requests, SimulatedLoad.Cost, 1, 9)
             .SelectMany(r => r).Where(r => r.Tier == (byte)HistoryTier.FiveMinutes && r.Start == TestClock.Start.AddMinutes(-5).ToUnixTimeSeconds()).ToDictionary(r => (LoadMetric)r.Metric, r => MetricFrame.Decode(r.Data, 64)!);
         double Generated(LoadMetric metric) => Enumerable.Range(0, 64).Sum(s => (double)frames[metric].Mean(s, metric, 300));
 

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Dashboard.Pages.Timeline;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -342,6 +343,31 @@ public sealed class IncidentTrackerTests
         }
 
         Assert.Equal((202, TestClock.Start.AddSeconds(10)), (Only.Conditions.Count, Only.Since));
+    }
+
+    [Fact]
+    public void An_incident_names_the_plan_that_waits_now_and_none_once_it_has_gone()
+    {
+        Run(120, ConditionTable.PlanWaiting.On("", "Plan aaaa needs approval", ""));
+        Run(10, ConditionTable.PlanWaiting.On("", "Plan bbbb needs approval", ""));
+        var (title, lastSeen) = (Only.Title, seen.Now);
+
+        Run(30);
+
+        Assert.Equal("Plan bbbb needs approval", title);
+        Assert.Equal(("A plan was waiting for an operator", lastSeen), (Only.Title, Only.OverAt));
+    }
+
+    [Fact]
+    public void A_waiting_plan_blames_no_work_of_a_server_and_shades_no_chart()
+    {
+        Run(120, ConditionTable.PlanWaiting.On("", "Plan aaaa needs approval", ""));
+        var compiling = new ServerExplanation("a", 0.1, new(100, 1, 0, 0), [new(CauseKind.Keyless, 0.9) { Command = "compiling" }], []);
+        double?[] values = [0.1];
+        var view = new TimelineView(300, [TestClock.Start], [new("a", values, values, values, values, values)], [], [], [Only]);
+
+        Assert.Empty(new IncidentReport(Only, [], compiling, [], null, "").Causes);
+        Assert.Empty(TimelineCharts.Of(view, null, _ => 0)[0].Chart.Spans);
     }
 
     private static Condition Down(string server) => ConditionTable.ServerDown.On(server, $"{server} is down", "");
