@@ -47,14 +47,18 @@ async function follow(page, link) {
   await page.fill("[name=password]", randomUUID());
   await page.click("button[type=submit]");
   await stage("PlanWaiting");
-  await save("heatmap", "heatmap");
   await save("capacity", "capacity?factor=2");
 
   const plan = (await get("plans?state=proposed")).items[0].id;
   await save("plan", `plans/${plan}`);
-  await page.getByRole("button", { name: "Approve", exact: true }).click();
-  await page.locator(".mud-dialog .btn.filled").first().click();
-  await stage("PeakPassed");
+  await page.locator(".tour").evaluate(banner => banner.style.removeProperty("display"));
+  await page.click(".tour .btn");
+  await page.click(".mud-dialog .btn.filled");
+  await stage("Measured");
+
+  // The whole sale is measured by then.
+  await page.waitForTimeout(70_000);
+  await save("heatmap", await page.getAttribute(".tour .btn", "href"));
 
   // The demo prevents its only trouble, so these two pages get a hot key and a stall.
   const server = (await get("nodes"))[0].name;

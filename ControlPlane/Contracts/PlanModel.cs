@@ -167,6 +167,9 @@ internal sealed record PlanSummary(
     /// <summary>Moves, leader transfers and replica replacements.</summary>
     internal int ActionCount => Moves + Transfers + Replacements;
 
+    /// <summary>Its figures are upper bounds, not the likely load.</summary>
+    internal bool IsForRisk => Findings is [{ Kind: FindingKind.Risk }, ..];
+
     /// <summary>It promises to bring down what is predicted.</summary>
     internal bool IsForLoad => Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Resize or SteeringPlanner.Kind);
 

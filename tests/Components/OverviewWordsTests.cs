@@ -55,11 +55,11 @@ public sealed class OverviewWordsTests : ConsoleContext
     public void The_tour_finds_one_link_to_the_waiting_plan_also_when_it_is_snoozed()
     {
         var page = RenderAs<OverviewPage>("operator");
-        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll("[data-tour=plan]")).GetAttribute("href"));
+        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll(".answer a")).GetAttribute("href"));
 
         page.Find(".need .icon-btn").Click();
 
-        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll("[data-tour=plan]")).GetAttribute("href"));
+        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll(".answer a")).GetAttribute("href"));
     }
 
     [Fact]

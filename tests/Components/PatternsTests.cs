@@ -85,7 +85,7 @@ public sealed class PatternsTests : ConsoleContext
         var page = RenderAs<PatternsPage>("viewer");
 
         Assert.StartsWith(answer, page.Find(".answer").TextContent.Trim(), StringComparison.Ordinal);
-        Assert.Equal(hot, page.FindAll(".chip.warn").Count);
+        Assert.Equal(hot, page.FindAll(".chip.accent").Count);
         Assert.Contains("feed:1", page.FindAll("#together td a").Select(link => link.TextContent));
     }
 

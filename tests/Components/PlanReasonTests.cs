@@ -29,7 +29,7 @@ public sealed class PlanReasonTests : ConsoleContext
         Assert.Equal(("percent", 0.7), (chart.Unit, Assert.Single(chart.Limits).Value));
         Assert.Equal(["91 %", "69 %", "70 %"], Figures(page));
         Assert.Equal("reason", page.Find("header + *").GetAttribute("data-tour"));
-        Assert.Single(page.FindAll("button[data-tour=approve]"));
+        Assert.Single(page.FindAll(".head-actions .filled"));
         Assert.Empty(page.FindAll("[data-tour=outcome], #remaining, #overdue, #policy"));
     }
 

@@ -13,13 +13,12 @@ internal static partial class DemoStory
         await page.GotoAsync(site);
         await Assertions.Expect(page.Locator(".tour")).ToHaveAttributeAsync("data-stage", "PlanWaiting");
         await Assertions.Expect(page.Locator("[data-tour~=hot-spot]")).ToBeInViewportAsync();
-        await Assertions.Expect(page.Locator("[data-tour~=plan]").First).ToBeInViewportAsync();
         Assert.Equal(2, (await GetAsync(page, site, "cluster")).GetProperty("clockFactor").GetDouble());
         Assert.Equal(60, (await GetAsync(page, site, "limits")).GetProperty("retainSeconds").GetInt32());
 
         await page.Locator(".tour a").ClickAsync();
         await Assertions.Expect(page.Locator("[data-tour~=reason] canvas").First).ToBeVisibleAsync();
-        await Assertions.Expect(page.Locator("[data-tour~=approve]")).ToBeInViewportAsync();
+        await Assertions.Expect(page.Locator(".tour button")).ToBeInViewportAsync();
         var plan = await GetAsync(page, site, new Uri(page.Url).AbsolutePath[1..]);
         var spot = plan.GetProperty("summary").GetProperty("hotSpots")[0];
         Assert.True(spot.GetProperty("kind").ValueEquals("node"), $"No node is a hot spot: {plan.GetProperty("summary")}");

@@ -84,6 +84,25 @@ public sealed partial class ApproveDialog : IDisposable
         isLoaded = true;
     }
 
+    /// <summary>Opens the dialog, and reports an approval.</summary>
+    internal static async Task<bool> AskAsync(
+        IDialogService dialogs, ISnackbar snackbar, string plan, string by, DateTimeOffset? at, bool startsNow = false)
+    {
+        var name = Labels.ShortId(plan);
+        var parameters = new DialogParameters<ApproveDialog>
+        {
+            { x => x.PlanId, plan }, { x => x.StartAt, at }, { x => x.StartsNow, startsNow }, { x => x.By, by },
+        };
+        var dialog = await dialogs.ShowAsync<ApproveDialog>($"{(at is null ? "Approve" : "Schedule")} plan {name}", parameters, DialogLook.Form);
+        if (await dialog.Result is not { Canceled: false, Data: string done })
+        {
+            return false;
+        }
+
+        snackbar.Tell($"{done} plan {name}");
+        return true;
+    }
+
     /// <summary>Stops following.</summary>
     public void Dispose() => Queries.Changed -= OnChanged;
 

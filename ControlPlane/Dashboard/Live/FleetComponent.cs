@@ -37,6 +37,8 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>The sharding threshold in millicores; NaN without a shard.</summary>
     private protected double Threshold => Shards is [var any, ..] ? any.Threshold : double.NaN;
 
+    private protected double Comfort => Nodes.SelectMany(n => n.Dimensions).Select(d => d.ComfortZone).FirstOrDefault(0.7);
+
     /// <summary>Whether anything is predicted for the nodes: without a forecast nothing can be said of their comfort zones.</summary>
     private protected bool IsForecast => Nodes.Any(n => n.Dimensions.Any(d => double.IsFinite(d.Peak)));
 

@@ -61,7 +61,7 @@ internal static class PlanPhrases
             .OrderByDescending(s => s.After / s.Limit).ToList();
         var returning = plan.Reverts is null ? [] : spots.FindAll(s => s.After > s.Before);
         var named = returning.Count > 0 ? returning : spots;
-        var list = string.Join(", ", named.Take(MaxNames).Select(spot => Excess(spot, terms)))
+        var list = string.Join(", ", named.Take(MaxNames).Select(spot => Excess(spot, plan.IsForRisk ? "up to" : "peak", terms)))
             + (named.Count > MaxNames ? " and others" : "");
         return spots.Count == 0 ? null
             : returning.Count > 0 ? $"Reverting brings back {(named.Count == 1 ? "a hot spot" : "hot spots")}: {list}."
@@ -75,9 +75,9 @@ internal static class PlanPhrases
         + (plan.MovesCancelled > 0 ? $", {plan.MovesCancelled} cancelled" : "")
         + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
 
-    private static string Excess(PlanHotSpot spot, ClusterTerms terms)
+    private static string Excess(PlanHotSpot spot, string label, ClusterTerms terms)
     {
         var (peak, limit) = (Value(spot, spot.After, terms), Value(spot, spot.Limit, terms));
-        return $"{spot.Name} ({(peak == limit ? $"just over its limit of {limit}" : $"peak {peak}, limit {limit}")})";
+        return $"{spot.Name} ({(peak == limit ? $"just over its limit of {limit}" : $"{label} {peak}, limit {limit}")})";
     }
 }

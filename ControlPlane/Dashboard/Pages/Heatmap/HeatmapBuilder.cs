@@ -23,7 +23,11 @@ internal static class HeatmapBuilder
         IHeatmapGrid grid = input.View.Rows == HeatmapRows.Segments ? new SegmentGrid(input, owners) : new SummedGrid(input.View, owners);
         fold = (grid as SegmentGrid)?.Fold;
         var (rows, values) = (grid.Rows, RowValues(input, owners, grid));
-        var scale = input.Scale ?? HeatmapScale.For(values).OrKeep(input.LastScale);
+        var marks = Marks(input, owners, grid, values);
+
+        // Where rows have a limit, the hottest colour is kept for load that reaches it.
+        var top = marks.Limits.Select(mark => mark.Limit).Append(HeatmapScale.For(values).Top).Max();
+        var scale = input.Scale ?? new HeatmapScale(top).OrKeep(input.LastScale);
         var error = input.View.Mode == HeatmapMode.Error;
         var cells = Cells(values, rows.Count, error ? scale.ErrorCode : scale.Code);
         var (lowest, highest) = (grid.Ahead(input.Low), grid.Ahead(input.High));
@@ -33,7 +37,7 @@ internal static class HeatmapBuilder
         return new HeatmapFrame(
             input.View.Mode, input.View.Metric, input.Sequence, (uint)input.Map.Epoch, input.Now, input.ForecastMadeAt, scale, input.FirstForecastColumn,
             [.. columns], rows, Array.ConvertAll(grid.Segments.SelectMany(r => r).ToArray(), s => (ushort)s), cells, low, high,
-            ColumnSums(input, owners), RowSums(input, values, rows.Count), Marks(input, owners, grid, values))
+            ColumnSums(input, owners), RowSums(input, values, rows.Count), marks)
         {
             Peaks = PeaksOf(values, lowest, highest, scale.Top),
         };

@@ -15,7 +15,8 @@ internal static class HotSpotChart
             : [.. strips.Times.Zip(strips.Rows[row].Select(ofLimit => ofLimit * spot.Limit))];
         var measured = history.Take(strips.FirstForecastColumn).ToList();
         var predicted = row < 0 ? [.. spot.Steps] : history.Skip(strips.FirstForecastColumn).ToList();
-        var planned = spot.StepsAfterPlan.Count == predicted.Count ? predicted.Select(p => p.Start).Zip(spot.StepsAfterPlan).ToList() : [];
+        var planned = spot.IsHot && spot.StepsAfterPlan.Count == predicted.Count
+            ? predicted.Select(p => p.Start).Zip(spot.StepsAfterPlan).ToList() : [];
         ChartSeries[] all =
         [
             Series("measured", "text2", "area", measured),

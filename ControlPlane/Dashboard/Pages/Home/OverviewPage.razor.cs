@@ -45,8 +45,6 @@ public sealed partial class OverviewPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private double Comfort => Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).DefaultIfEmpty(0.7).First();
-
     private (string Name, double Ratio) Fullest => Nodes.SelectMany(n => n.Dimensions.Where(d => d.Name == "memory" && double.IsFinite(d.Now)).Select(d => (n.Name, d.Now)))
         .OrderByDescending(n => n.Now).FirstOrDefault(("", double.NaN));
 
@@ -168,14 +166,7 @@ public sealed partial class OverviewPage
     /// <summary>Opens the dialog that approves a plan: for the moment <paramref name="at"/>, or to begin at once.</summary>
     private async Task ApproveAsync(string plan, DateTimeOffset? at)
     {
-        var name = Labels.ShortId(plan);
-        var parameters = new DialogParameters<ApproveDialog> { { x => x.PlanId, plan }, { x => x.StartAt, at }, { x => x.By, UserName } };
-        var dialog = await Dialogs.ShowAsync<ApproveDialog>($"{(at is null ? "Approve" : "Schedule")} plan {name}", parameters, new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
-        if (await dialog.Result is { Canceled: false, Data: string done })
-        {
-            Snackbar.Tell($"{done} plan {name}");
-        }
-
+        await ApproveDialog.AskAsync(Dialogs, Snackbar, plan, UserName, at);
         await ReloadAsync();
     }
 

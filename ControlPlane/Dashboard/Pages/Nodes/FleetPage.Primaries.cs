@@ -20,12 +20,6 @@ public sealed partial class FleetPage
     private bool MayPlanFor(NodeRow node) =>
         CanOperate && node is { IsPrimary: true, State: NodeHealth.Alive } && Queries.Summary().Controls.DrainsNodes;
 
-    private ChartModel MakeSlots(ulong epoch) => new($"slots|{epoch}|{Shards.Count}", "Slots per primary.", "count")
-    {
-        Categories = [.. Shards.Select(s => Terms.Shard(s.Id))],
-        Series = [new ChartSeries("slots", "text3", "bar", [], [.. Shards.Select(s => (double?)s.SlotCount)])],
-    };
-
     private async Task ProposeAsync(NodeRow node)
     {
         var outcome = await Bench.ForMemberAsync(node.Id, replicas: false, UserName, Gone);

@@ -29,7 +29,6 @@ public sealed partial class FleetPage
     private static readonly string[] DimensionOrder = ["cpu", "memory", "disk", "network"];
     private IReadOnlyList<MemberRow> members = [];
     private Dictionary<NodeId, MemberRow> memberById = [];
-    private ChartModel? slots;
     private ChartModel? comfort;
 
     /// <summary>"nodes", "shards" or "zones". "members" is an alias of "nodes".</summary>
@@ -109,7 +108,6 @@ public sealed partial class FleetPage
         TakeFleet();
         members = Can.HasPrimaries ? [] : [.. MemberQueries.Members()];
         memberById = members.DistinctBy(m => m.Id).ToDictionary(m => m.Id);
-        slots = Can.HasPrimaries ? MakeSlots(Queries.Map().Epoch) : null;
         comfort = MakeComfort(Forecasts.Latest(LoadMetric.Cpu));
         return Task.CompletedTask;
     }
@@ -128,12 +126,11 @@ public sealed partial class FleetPage
             return null;
         }
 
-        var limit = Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).FirstOrDefault(0.7);
         var highest = Nodes.MaxBy(n => Dimension(n, "cpu").Peak);
         return new ChartModel($"comfort|{frame.MadeAt.ToUnixTimeSeconds()}|{Nodes.Count}|{Show.Percent(Dimension(highest!, "cpu").Peak)}", "Predicted CPU of each node within the planning horizon against the comfort zone.", "percent")
         {
             Max = Math.Max(1, Nodes.Max(n => n.CpuPeaks.Count == 0 ? 0 : n.CpuPeaks.Max() / n.Capacity.CpuMillicores)),
-            Limits = [new ChartLimit(limit, $"comfort zone {Show.Percent(limit)}", "warn")],
+            Limits = [new ChartLimit(Comfort, $"comfort zone {Show.Percent(Comfort)}", "warn")],
             Series = [.. Lines.Select(n => new ChartSeries(
                 n.Name, $"node{(IndexOf(n.Id) % Tokens.NodeColours) + 1}", "line", [.. ChartModels.Millis(n.CpuStarts)],
                 [.. n.CpuPeaks.Take(n.CpuStarts.Count).Select(p => ChartModels.Known(p / n.Capacity.CpuMillicores))], ComfortWords.Over(n).Count > 0 ? 2.5 : 1.25)

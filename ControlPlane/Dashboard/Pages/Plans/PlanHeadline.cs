@@ -70,7 +70,7 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
         var (before, after) = (PlanPhrases.Value(spot, spot.Before, terms), PlanPhrases.Value(spot, spot.After, terms));
         var until = plan.Summary.PlannedUntil is { } end ? $" until {zone.When(end, now)}" : "";
         var limit = double.IsFinite(spot.Limit) ? $" (limit {PlanPhrases.Value(spot, spot.Limit, terms)})" : "";
-        var peaks = plan.Summary.Findings is [{ Kind: FindingKind.Risk }, ..] ? "may reach" : "peaks at";
+        var peaks = plan.Summary.IsForRisk ? "may reach" : "peaks at";
         return before == after ? "" : $", so that {spot.Name} {peaks} {after} instead of {before}{until}{limit}";
     }
 

@@ -83,8 +83,6 @@ public sealed partial class PlanPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private double Comfort => Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).FirstOrDefault(0.7);
-
     // Of a large fleet those that need a look: outside of the comfort zone before or after, then those that change most.
     private List<NodeEffect> ShownNodes => [.. (allNodes || plan!.Nodes.Count <= MostNodes ? plan!.Nodes
         : plan.Nodes.OrderByDescending(n => Math.Max(n.Before, n.After) > Comfort).ThenByDescending(n => Math.Abs(n.After - n.Before)).Take(MostNodes)).OrderBy(n => n.Name, StringComparer.Ordinal)];
@@ -192,17 +190,7 @@ public sealed partial class PlanPage
 
     private async Task ApproveAsync(DateTimeOffset? at)
     {
-        var name = Labels.ShortId(plan!.Summary.Id);
-        var title = plan.Summary.State == PlanState.Scheduled ? $"Start plan {name} now" : $"Approve plan {name}";
-        var dialog = await Dialogs.ShowAsync<ApproveDialog>(
-            at is null ? title : $"Schedule plan {name}", new DialogParameters<ApproveDialog> { { x => x.PlanId, plan.Summary.Id }, { x => x.StartAt, at }, { x => x.By, UserName } },
-            new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
-        if (await dialog.Result is { Canceled: false, Data: string done })
-        {
-            scheduling = false;
-            Snackbar.Tell($"{done} plan {name}");
-        }
-
+        scheduling &= !await ApproveDialog.AskAsync(Dialogs, Snackbar, plan!.Summary.Id, UserName, at);
         await ReloadAsync();
         StateHasChanged();
     }

@@ -42,7 +42,7 @@ internal sealed class PlanReasons(ClusterTerms terms)
     // The chart shows the latest forecast. The figures of a plan that has started do not follow it.
     private PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
     {
-        var label = IsForRisk(plan) ? "Possible peak" : "Predicted peak";
+        var label = plan.IsForRisk ? "Possible peak" : "Predicted peak";
         var proposed = new PlanReasonRow(label, Value(spot, spot.Before), Value(spot, spot.After));
         var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
         return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
@@ -54,7 +54,7 @@ internal sealed class PlanReasons(ClusterTerms terms)
     private static string Prediction(PlanSummary plan, PlanHotSpot spot, string limit)
     {
         var isPast = plan.Overdue || plan.State.IsEnded();
-        if (plan.Findings.Any(finding => finding.Kind == FindingKind.Risk && finding.Subject == spot.Name) || IsForRisk(plan))
+        if (plan.Findings.Any(finding => finding.Kind == FindingKind.Risk && finding.Subject == spot.Name) || plan.IsForRisk)
         {
             return $"{spot.Name} {(isPast ? "was" : "is")} at risk of exceeding {limit}";
         }
@@ -62,8 +62,6 @@ internal sealed class PlanReasons(ClusterTerms terms)
         var predicted = isPast ? "was predicted" : "is predicted";
         return $"{spot.Name} {predicted} to exceed {limit}{(spot.Before > spot.Limit ? "" : " with this plan")}";
     }
-
-    private static bool IsForRisk(PlanSummary plan) => plan.Findings is [{ Kind: FindingKind.Risk }, ..];
 
     private string Outcome(PlanHotSpot spot, List<TimelinePoint> since, string limit, bool isOver)
     {
@@ -101,8 +99,9 @@ internal sealed class PlanReasons(ClusterTerms terms)
             var shown = Relevant(timeline, spot.Limit, now);
             var later = shown.Skip(1).Select(p => p with { At = p.At - (p.Span / 2) });
             TimelinePoint[] ahead = [shown[0] with { At = now }, .. later, shown[^1] with { At = shown[^1].At + (shown[^1].Span / 2) }];
-            series.Add(Line("Forecast without this plan", "forecast", ahead, p => p.Without) with { Dashed = true, Step = "end" });
-            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true, Step = "end" });
+            var name = plan.IsForRisk ? "Upper bound" : "Forecast";
+            series.Add(Line($"{name} without this plan", "forecast", ahead, p => p.Without) with { Dashed = true, Step = "end" });
+            series.Add(Line($"{name} with this plan", "after", ahead, p => p.With) with { Dashed = true, Step = "end" });
         }
 
         var sums = series.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s.Times.LastOrDefault()}:{s.Values.Sum():0.000}"));

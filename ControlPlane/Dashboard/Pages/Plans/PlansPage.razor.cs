@@ -92,7 +92,7 @@ public sealed partial class PlansPage
         plans = await Plans.ListAsync(cancellation);
         policies = await Plans.PoliciesAsync(cancellation);
         TakeFleet();
-        charted = plans.FirstOrDefault(p => p.State == PlanState.Proposed && p is { IsForLoad: true, HotSpots.Count: > 0 } && IsForForecast(p))?.Id;
+        charted = plans.FirstOrDefault(p => p.State == PlanState.Proposed && p is { IsForLoad: true, IsForRisk: false, HotSpots.Count: > 0 } && !IsForPast(p))?.Id;
         busiest = charted is null ? null : PlanCharts.Busiest(Nodes, charted);
     }
 
@@ -117,14 +117,7 @@ public sealed partial class PlansPage
 
     private async Task ApproveAsync(PlanSummary plan, DateTimeOffset? at)
     {
-        var dialog = await Dialogs.ShowAsync<ApproveDialog>(
-            $"Schedule plan {Labels.ShortId(plan.Id)}", new DialogParameters<ApproveDialog> { { x => x.PlanId, plan.Id }, { x => x.StartAt, at }, { x => x.By, UserName } },
-            new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
-        if (await dialog.Result is { Canceled: false, Data: string done })
-        {
-            Snackbar.Tell($"{done} plan {Labels.ShortId(plan.Id)}");
-        }
-
+        await ApproveDialog.AskAsync(Dialogs, Snackbar, plan.Id, UserName, at);
         await ReloadAsync();
     }
 
@@ -169,6 +162,6 @@ public sealed partial class PlansPage
 
     private static int Rank(PlanState state) => state switch { PlanState.Proposed => 0, PlanState.Running => 1, PlanState.Approved or PlanState.Scheduled => 2, _ => 3 };
 
-    // The likely forecast shows nothing of a risk or a past overload. Such a plan's reason has its figures.
-    private static bool IsForForecast(PlanSummary plan) => plan.Findings is not [{ Kind: FindingKind.Risk or FindingKind.PastOverload }, ..];
+    // The forecast shows nothing of a past overload. Such a plan's reason has its figures.
+    private static bool IsForPast(PlanSummary plan) => plan.Findings is [{ Kind: FindingKind.PastOverload }, ..];
 }
