@@ -50,8 +50,8 @@ internal static class PlanPhrases
     /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
     public static string? Remaining(PlanSummary plan, ClusterTerms terms)
     {
-        // The measurement overrules the prediction. What a late plan leaves is a matter of its time, and is said so.
-        if (plan.Promise is { Verdict: PromiseVerdict.Kept } || plan.LateFor is not null)
+        // Once a plan has run, the measurement overrules the prediction. What a late plan leaves is a matter of its time, and is said so.
+        if (plan.MayBeUndone || plan.Promise is { Verdict: PromiseVerdict.Kept } || plan.LateFor is not null)
         {
             return null;
         }
@@ -73,11 +73,16 @@ internal static class PlanPhrases
         plan.Resize is { } resize ? CapacityText.Of(resize) : $"{plan.MovesDone} of {plan.ActionCount} done"
         + (plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "")
         + (plan.MovesCancelled > 0 ? $", {plan.MovesCancelled} cancelled" : "")
-        + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
+        + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "")
+        + (Skipped(plan) is > 0 and var skipped ? $", {skipped} skipped after a new check of the load" : "");
+
+    private static int Skipped(PlanSummary plan) => plan.State != PlanState.Done ? 0
+        : plan.ActionCount - plan.MovesDone - plan.MovesRolledBack - plan.MovesCancelled - plan.MovesFailed;
 
     private static string Excess(PlanHotSpot spot, string label, ClusterTerms terms)
     {
         var (peak, limit) = (Value(spot, spot.After, terms), Value(spot, spot.Limit, terms));
-        return $"{spot.Name} ({(peak == limit ? $"just over its limit of {limit}" : $"{label} {peak}, limit {limit}")})";
+        var origin = spot.Before <= spot.Limit ? "new, " : "";
+        return $"{spot.Name} ({origin}{(peak == limit ? $"just over its limit of {limit}" : $"{label} {peak}, limit {limit}")})";
     }
 }

@@ -32,6 +32,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
     [InlineData("075ef429")]
     [InlineData("a2434da9")]
     [InlineData("6b3f1397")]
+    [InlineData("c65f927e")]
     public async Task Replacing_the_released_nodes_one_at_a_time_under_load_loses_no_acknowledged_write(string commit)
     {
         var released = await BuildReleasedAsync(commit);

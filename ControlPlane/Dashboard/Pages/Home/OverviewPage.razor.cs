@@ -120,9 +120,9 @@ public sealed partial class OverviewPage
             return $"{WaitingCount} plans are waiting. ";
         }
 
-        if (Heat.Hot is [{ OutlastsPlan: true }, ..])
+        if (Heat.Hot is [{ OutlastsPlan: true } spot, ..])
         {
-            return "The proposed plan does not resolve the next hot spot. ";
+            return $"The proposed plan does not resolve {spot.Name}. ";
         }
 
         return waiting.IsAdvice ? "A plan is ready, as advice. " : "A plan is waiting for approval. ";

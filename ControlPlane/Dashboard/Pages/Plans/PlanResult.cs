@@ -9,7 +9,8 @@ internal static class PlanResult
     public static bool HasRun(PlanSummary plan) => plan.State is PlanState.Done or PlanState.Failed or PlanState.Halted;
 
     public static string Reason(PlanSummary plan, DisplayZone zone) => Show.Sentence(zone.InText(plan.Headline, plan.StatedAt))
-        .TrimEnd('.').Replace(" is predicted", " was predicted", StringComparison.Ordinal);
+        .TrimEnd('.').Replace(" is predicted", " was predicted", StringComparison.Ordinal)
+        .Replace(" is at ", " was at ", StringComparison.Ordinal);
 
     /// <param name="reason">The card that leads the plan's page; null if it has none, or was not read.</param>
     public static string Of(PlanSummary plan, PlanReason? reason)
@@ -19,10 +20,15 @@ internal static class PlanResult
             return "Nothing moved";
         }
 
-        return reason is { IsOutcome: true } ? reason.Title : "";
+        return reason switch
+        {
+            null => "",
+            { IsOutcome: true } => reason.Title,
+            _ => "Not measured yet",
+        };
     }
 
-    /// <summary>"3 moves, 4.1 MB", or "2 of 3".</summary>
+    /// <summary>"3 moves, 4.1 MB", or "2 of 3 done, 1 failed".</summary>
     public static string Moved(PlanSummary plan)
     {
         if (plan.Resize is { } resize)
@@ -32,7 +38,7 @@ internal static class PlanResult
 
         if (plan.MovesDone < plan.ActionCount)
         {
-            return $"{plan.MovesDone} of {plan.ActionCount}";
+            return PlanPhrases.Progress(plan);
         }
 
         return plan.Bytes > 0 ? $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}" : Show.Actions(plan);

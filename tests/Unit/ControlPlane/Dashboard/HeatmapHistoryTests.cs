@@ -106,6 +106,16 @@ public sealed class HeatmapHistoryTests
         }
     }
 
+    [Fact]
+    public void Rows_that_are_far_below_their_limit_do_not_get_the_hottest_colour()
+    {
+        var input = Input(Shards, (0, Before));
+
+        var frame = HeatmapBuilder.Build(input with { Scale = null, Shards = ShardRows.Of(Before, null, null, 5000) });
+
+        Assert.Equal(5000, frame.Scale.Top);
+    }
+
     private static HeatmapFrame Build(HeatmapView view, params (double, FleetState)[] seen) => HeatmapBuilder.Build(Input(view, seen));
 
     // By [row][column]. The scale is so low that every load is a peak, and therefore exact.

@@ -1,10 +1,12 @@
 using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
@@ -105,6 +107,26 @@ public sealed class ReleasedRowsTests
         Assert.Contains(
             """{"alertname":"ShardConsoleIncident","severity":"critical","cluster":"local","subject":"incident 2"}""",
             WebhookBody.Of("alertmanager", ends.Single(e => e.Incident is not null), 1, "local", ""), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_episodes_split_segments_and_waiting_plans_of_version_0_5_survive_the_upgrade()
+    {
+        using var world = new PlanWorld(database: await UpgradedAsync("0.5.0", "20261231134500_Timeline"));
+
+        var episodes = new EpisodeStore(world.Database, NullLogger<EpisodeStore>.Instance);
+        await episodes.UpdateAsync(log => log, default);
+        Assert.Equal([("127.0.0.1:7202", 124), ("s-02", 101)], episodes.Log.Open.Select(e => (e.Subject, (int)Math.Round(e.Seconds))));
+
+        // Another tool had moved the slots 100 to 102 out of their segment.
+        var layout = (await new RedisJournal(world.Database).LoadAsync(default))!.Layout;
+        Assert.Equal("96-99 103-111", $"{layout.SlotsOf(layout.SegmentOf(96))}");
+        Assert.Equal(layout.SegmentOf(100), layout.SegmentOf(102));
+
+        var plan = Assert.Single(await world.Plans.ListAsync(default));
+        Assert.Equal((PlanState.Proposed, null), (plan.State, plan.Damage));
+        Assert.Equal([670, 495], plan.Plan.Moves.Select(move => (int)move.Segment.Value));
+        Assert.Equal("127.0.0.1:7202", plan.Findings.Causes[0].Subject);
     }
 
     private static Condition AsHolding(IncidentCondition stored) => ConditionTable.Of(stored.Kind).On(stored.Subject, stored.Title, "") with
