@@ -15,16 +15,21 @@ internal sealed class PastLoad(int segments)
     private readonly int maxPeriods = Math.Clamp(MaxCells / Math.Max(1, segments), FewestPeriods, MostPeriods);
     private readonly List<Period> periods = [];
 
+    // Per segment, over the frames that measured both. A follower's history may be shorter, as after an import from Prometheus.
+    private readonly double[] led = new double[segments], followed = new double[segments];
+
     public int SegmentCount => segments;
 
     /// <summary>Adds the next frame. A segment that was not measured keeps its previous load, and a frame without any is a gap.</summary>
-    public void Add(DateTimeOffset start, TimeSpan span, float[] loads)
+    /// <remarks><paramref name="followers"/> is one follower's load, and is empty or NaN where that is unknown.</remarks>
+    public void Add(DateTimeOffset start, TimeSpan span, float[] loads, float[] followers)
     {
         if (loads.Length != segments || !Array.Exists(loads, float.IsFinite))
         {
             return;
         }
 
+        AddFollowers(span, loads, followers);
         var before = periods.LastOrDefault()?.Loads;
         periods.Add(new Period(start, span, [.. loads.Select((load, s) => float.IsFinite(load) ? Math.Max(0, load) : before?[s] ?? 0)]));
         periods.RemoveAll(period => period.Start < start.AddDays(-Days));
@@ -36,10 +41,14 @@ internal sealed class PastLoad(int segments)
     }
 
     /// <summary>One step for each period; null if there is none.</summary>
-    /// <param name="followerShares">Per segment: a follower's load as a share of the leader's.</param>
-    public LoadField? ToField(double[] followerShares) => periods.Count == 0 ? null : LoadField.Certain(
-        [.. periods.Select(period => period.Start)], [.. periods.Select(period => period.Span)], segments,
-        (role, segment, step) => periods[step].Loads[segment] * (role == LoadRole.Lead ? 1 : followerShares[segment]));
+    public LoadField? ToField()
+    {
+        var usual = followed.Sum() / Math.Max(1e-9, led.Sum());
+        double[] shares = [.. led.Zip(followed, (lead, follow) => lead > 0 ? follow / lead : usual)];
+        return periods.Count == 0 ? null : LoadField.Certain(
+            [.. periods.Select(period => period.Start)], [.. periods.Select(period => period.Span)], segments,
+            (role, segment, step) => periods[step].Loads[segment] * (role == LoadRole.Lead ? 1 : shares[segment]));
+    }
 
     private static double SquaredDistance(ReadOnlySpan<float> one, ReadOnlySpan<float> other)
     {
@@ -57,6 +66,18 @@ internal sealed class PastLoad(int segments)
         }
 
         return sum;
+    }
+
+    private void AddFollowers(TimeSpan span, float[] loads, float[] followers)
+    {
+        var kept = Math.Exp(-span.TotalDays / Days);
+        for (var s = 0; s < Math.Min(segments, followers.Length); s++)
+        {
+            if (float.IsFinite(loads[s] + followers[s]))
+            {
+                (led[s], followed[s]) = ((kept * led[s]) + loads[s], (kept * followed[s]) + followers[s]);
+            }
+        }
     }
 
     private void MergeWithNext(int index)

@@ -30,7 +30,7 @@ internal sealed class PastLoadCache(HistoryStore history) : IDisposable
             if (now > until)
             {
                 await CatchUpAsync(now, cancellation);
-                field = past.ToField(FollowerShares(board.Field));
+                field = past.ToField();
             }
 
             return field;
@@ -43,16 +43,6 @@ internal sealed class PastLoadCache(HistoryStore history) : IDisposable
 
     public void Dispose() => gate.Dispose();
 
-    // The followers' history may be shorter than the leaders', as after an import.
-    private static double[] FollowerShares(LoadField outlook)
-    {
-        double Sum(LoadRole role, int segment) => outlook.Means(role, segment).ToArray().Sum();
-        (double Lead, double Follow)[] sums =
-            [.. Enumerable.Range(0, outlook.SegmentCount).Select(s => (Sum(LoadRole.Lead, s), Sum(LoadRole.Follow, s)))];
-        var usual = sums.Sum(sum => sum.Follow) / Math.Max(1e-9, sums.Sum(sum => sum.Lead));
-        return Array.ConvertAll(sums, sum => sum.Lead > 0 ? sum.Follow / sum.Lead : usual);
-    }
-
     // A day at a time, since a week of 16,384 segments has 130 MB.
     private async Task CatchUpAsync(DateTimeOffset now, CancellationToken cancellation)
     {
@@ -61,9 +51,10 @@ internal sealed class PastLoadCache(HistoryStore history) : IDisposable
         {
             var end = until.AddDays(1) < now ? until.AddDays(1) : now;
             var frames = await history.ReadDemandAsync(until, end, ForecastInput.Bucket, cancellation);
-            foreach (var (start, span, loads) in frames.Starts.Zip(frames.Spans, frames.Values))
+            var followers = await history.ReadAsync(LoadMetric.FollowerCpu, until, end, ForecastInput.Bucket, cancellation);
+            for (var k = 0; k < frames.Starts.Count; k++)
             {
-                past.Add(start, span, loads);
+                past.Add(frames.Starts[k], frames.Spans[k], frames.Values[k], followers.Values.ElementAtOrDefault(k) ?? []);
             }
 
             until = end;

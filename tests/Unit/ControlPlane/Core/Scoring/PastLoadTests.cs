@@ -17,10 +17,10 @@ public sealed class PastLoadTests
         for (var frame = 0; frame < 10 * 288; frame++)
         {
             float Load(int segment) => (segment == 7 && bursts.Contains(frame) ? 500 : 20) + (4 * random.NextSingle());
-            past.Add(Start + (frame * Frame), Frame, [.. Enumerable.Range(0, 20).Select(Load)]);
+            past.Add(Start + (frame * Frame), Frame, [.. Enumerable.Range(0, 20).Select(Load)], []);
         }
 
-        var field = past.ToField(new double[20])!;
+        var field = past.ToField()!;
 
         Assert.InRange(field.StepCount, 100, 336);
         Assert.InRange(field.SpanMinutes.Sum() / (24 * 60), 6.9, 7.01);
@@ -32,12 +32,27 @@ public sealed class PastLoadTests
     public void A_gap_is_no_period_and_a_segment_that_was_not_measured_keeps_its_load()
     {
         var past = new PastLoad(2);
-        past.Add(Start, Frame, [float.NaN, float.NaN]);
-        Assert.Null(past.ToField([0, 0]));
+        past.Add(Start, Frame, [float.NaN, float.NaN], []);
+        Assert.Null(past.ToField());
 
-        past.Add(Start + Frame, Frame, [10, 30]);
-        past.Add(Start + (2 * Frame), Frame, [20, float.NaN]);
+        past.Add(Start + Frame, Frame, [10, 30], [0, 15]);
+        past.Add(Start + (2 * Frame), Frame, [20, float.NaN], []);
 
-        Assert.Equal([15, 15], past.ToField([0, 0.5])!.Means(LoadRole.Follow, 1).ToArray());
+        Assert.Equal([15, 15], past.ToField()!.Means(LoadRole.Follow, 1).ToArray());
+    }
+
+    [Fact]
+    public void A_few_writes_after_a_week_of_reads_give_the_followers_no_past_load()
+    {
+        var past = new PastLoad(2);
+        for (var frame = 0; frame < 7 * 288; frame++)
+        {
+            past.Add(Start + (frame * Frame), Frame, [100, 40], [0, float.NaN]);
+        }
+
+        past.Add(Start.AddDays(7), Frame, [0.2f, 10], [0.2f, 2]);
+
+        Assert.InRange(past.ToField()!.Means(LoadRole.Follow, 0).ToArray().Max(), 0, 0.01);
+        Assert.Equal(8, past.ToField()!.Means(LoadRole.Follow, 1).ToArray().Max(), 0.001);
     }
 }
