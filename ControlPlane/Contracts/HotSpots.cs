@@ -1,5 +1,4 @@
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 

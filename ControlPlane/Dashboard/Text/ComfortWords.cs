@@ -20,7 +20,7 @@ internal static class ComfortWords
     /// <summary>"All 3 nodes stay within their comfort zone", "2 of 3 nodes …"; empty where none does.</summary>
     public static string Inside(IReadOnlyList<NodeRow> nodes)
     {
-        var inside = nodes.Count(n => !IsAway(n) && Over(n).Count == 0);
+        var inside = nodes.Count(n => !IsAway(n) && Over(n).Count == 0 && n.Dimensions.All(use => use.RiskAt is null));
         var who = inside < nodes.Count ? $"{inside} of {nodes.Count} nodes" : inside == 1 ? "The node" : $"All {inside} nodes";
         return inside == 0 ? "" : $"{who} {(inside == 1 ? "stays within its" : "stay within their")} comfort zone";
     }

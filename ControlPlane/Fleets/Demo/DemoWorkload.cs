@@ -36,7 +36,7 @@ internal sealed class DemoWorkload
 
     public SeededNoise Noise { get; }
 
-    /// <summary>The segments of the ticket and the pizza shops: a shard's last ones, since its first ones form the co-access groups.</summary>
+    /// <summary>The ticket and pizza shops take a shard's last segments, since its first ones form the co-access groups.</summary>
     public static int[][] HotSegmentsOf(ShardMap map)
     {
         int[] Last(ShardInfo shard) =>
