@@ -8,7 +8,7 @@ internal static class PlanChecksPage
 {
     private const string Policies = """
         ## When a policy approves
-        No policy approves while automatic approval is off, in a freeze window, or if a plan for the whole overload would
+        No policy approves while the setting `autoApply` is off, in a freeze window, or if a plan for the whole overload would
         need two approvers. Otherwise all
         of these checks have to pass, and the plan's page shows the first that fails.
         """;
