@@ -56,7 +56,8 @@ internal static class FindingText
         var at = Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now);
         if (finding.Kind == FindingKind.Risk)
         {
-            var likely = finding.Likely is { } peak ? $"likely peak {Value(finding, peak, terms)}, " : "";
+            // The mean of a load with rare, large bursts can exceed its upper bound.
+            var likely = finding.Likely is { } peak && peak < finding.Before ? $"likely peak {Value(finding, peak, terms)}, " : "";
             return $"may reach {load} at {at} ({likely}{note})";
         }
 

@@ -17,7 +17,7 @@ public sealed class HeatmapToMoveTests
     private const int Elements = 3000;
     private const float DeadEndMs = 60_000;
 
-    /// <summary>A pixel row within the darkest cell of the newest column; 0 while no cell is dark.</summary>
+    /// <summary>A pixel row within the darkest cell of the newest column; 0 while no cell stands out.</summary>
     private const string HottestRow = """
         () => {
           const canvas = document.querySelector("canvas.hm-cells");
@@ -25,7 +25,8 @@ public sealed class HeatmapToMoveTests
           const green = [...column].filter((_, i) => i % 4 === 1);
           const darkest = Math.min(...green);
           const top = green.indexOf(darkest);
-          return darkest < 100 && green[top + 4] === darkest ? top + 4 : 0;
+          const median = green.toSorted((a, b) => a - b)[green.length >> 1];
+          return darkest < median - 40 && green[top + 4] === darkest ? top + 4 : 0;
         }
         """;
 

@@ -49,6 +49,14 @@ public sealed class LikelihoodTests
     }
 
     [Fact]
+    public void A_risk_names_no_likely_peak_above_its_bound()
+    {
+        var risk = Worded.Run(Peaking(800, 0.2).Plan(), Options).Findings[0] with { Likely = 1.2 };
+
+        Assert.EndsWith("at 03:30 (comfort zone 70 %)", Plain(FindingText.Reaches(risk, risk.At.AddHours(-1), ClusterTerms.OwnNodes)));
+    }
+
+    [Fact]
     public void An_overload_that_is_measured_is_no_risk()
     {
         var cluster = new ClusterCase { Threshold = 5000, Spread = 0.2, Correlation = 1 }.With(1, 400, 400).With(2, 10);
