@@ -25,8 +25,9 @@ internal static class HeatmapBuilder
         var (rows, values) = (grid.Rows, RowValues(input, owners, grid));
         var marks = Marks(input, owners, grid, values);
 
-        // Where rows have a limit, the hottest colour is kept for load that reaches it.
-        var top = marks.Limits.Select(mark => mark.Limit).Append(HeatmapScale.For(values).Top).Max();
+        // Where rows have a limit, the hottest colour is kept for load that reaches it. A quiet cluster still uses the middle of the ramp.
+        var busiest = HeatmapScale.For(values).Top;
+        var top = marks.Limits.Select(mark => Math.Min(mark.Limit, 3 * busiest)).Append(busiest).Max();
         var scale = input.Scale ?? new HeatmapScale(top).OrKeep(input.LastScale);
         var error = input.View.Mode == HeatmapMode.Error;
         var cells = Cells(values, rows.Count, error ? scale.ErrorCode : scale.Code);

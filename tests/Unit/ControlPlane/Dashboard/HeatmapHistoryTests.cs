@@ -106,14 +106,16 @@ public sealed class HeatmapHistoryTests
         }
     }
 
-    [Fact]
-    public void Rows_that_are_far_below_their_limit_do_not_get_the_hottest_colour()
+    [Theory]
+    [InlineData(1000, 1000)]
+    [InlineData(5000, 3 * 531)]
+    public void Rows_below_their_limit_get_neither_the_hottest_colour_nor_the_palest(double limit, double top)
     {
         var input = Input(Shards, (0, Before));
 
-        var frame = HeatmapBuilder.Build(input with { Scale = null, Shards = ShardRows.Of(Before, null, null, 5000) });
+        var frame = HeatmapBuilder.Build(input with { Scale = null, Shards = ShardRows.Of(Before, null, null, limit) });
 
-        Assert.Equal(5000, frame.Scale.Top);
+        Assert.Equal(top, frame.Scale.Top);
     }
 
     private static HeatmapFrame Build(HeatmapView view, params (double, FleetState)[] seen) => HeatmapBuilder.Build(Input(view, seen));
