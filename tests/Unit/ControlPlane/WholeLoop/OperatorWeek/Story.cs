@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek;
 
@@ -77,7 +78,9 @@ internal sealed class Story(TimeProvider time) : ILoggerProvider, ILogger
         }
     }
 
-    public ILogger CreateLogger(string categoryName) => this;
+    // Hangfire's log provider is global, so it also reports for the other tests in this process.
+    public ILogger CreateLogger(string categoryName) =>
+        categoryName.StartsWith("Hangfire.", StringComparison.Ordinal) ? NullLogger.Instance : this;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
