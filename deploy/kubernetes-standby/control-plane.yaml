@@ -62,7 +62,7 @@ spec:
                     app.kubernetes.io/component: control-plane
       containers:
         - name: control-plane
-          image: shardconsole:0.5.0
+          image: shardconsole:0.6.0
           args:
             - --announce=$(POD_IP)
             - --bind=0.0.0.0

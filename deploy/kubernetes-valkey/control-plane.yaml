@@ -43,7 +43,7 @@ spec:
       automountServiceAccountToken: false
       containers:
         - name: control-plane
-          image: shardconsole:0.5.0
+          image: shardconsole:0.6.0
           args:
             - --bind=0.0.0.0
             - --data=/data/control-plane

@@ -7,4 +7,4 @@ images:
   # Where you pushed the image of deploy/Dockerfile.
   - name: shardconsole
     newName: registry.example.com/shardconsole
-    newTag: 0.5.0
+    newTag: 0.6.0

@@ -72,7 +72,7 @@ spec:
                     app.kubernetes.io/component: node
       containers:
         - name: node
-          image: shardconsole:0.5.0
+          image: shardconsole:0.6.0
           # A pod that gets an empty volume replaces the dead member of its name.
           args:
             - node
