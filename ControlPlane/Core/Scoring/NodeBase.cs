@@ -21,6 +21,9 @@ internal sealed class NodeBase
     /// <summary>In mcore; 0 until five seconds were measured.</summary>
     public double Millicores { get; private set; }
 
+    /// <summary>The same once all minutes were measured; 0 before, when they may all belong to one passing job.</summary>
+    public double StandingMillicores => minutes.Count == Minutes ? Millicores : 0;
+
     /// <summary>Takes one bucket.</summary>
     /// <param name="ageMs">How long the process had run when the bucket ended. Its first minute says nothing of those to come.</param>
     /// <param name="bucketMs">Length of the bucket, above 0.</param>

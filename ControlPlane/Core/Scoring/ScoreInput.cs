@@ -19,6 +19,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
     public double BaseMillicores { get; init; }
 
+    /// <summary>The part of <see cref="BaseMillicores"/> that is not known to have lasted for ten minutes, such as an export's.</summary>
+    public double RecentMillicores { get; init; }
+
     /// <summary>Its CPU in its latest report; NaN if that is overdue. Null in a replay, where its segments' load is all there is.</summary>
     public double? LatestMillicores { get; init; }
 

@@ -242,11 +242,11 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     }
 
     /// <summary>What a node's process uses beside its segments as a rule, mcore; 0 while unknown.</summary>
-    public double BaseOf(NodeId node)
+    public (double Millicores, double Standing) BaseOf(NodeId node)
     {
         lock (gate)
         {
-            return nodes.GetValueOrDefault(node)?.BaseMillicores ?? 0;
+            return nodes.GetValueOrDefault(node)?.Base ?? default;
         }
     }
 

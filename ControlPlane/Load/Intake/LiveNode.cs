@@ -17,7 +17,7 @@ internal sealed class LiveNode(TimeProvider realTime)
     /// <inheritdoc cref="MemberLoad.LatestMillicores"/>
     public double LatestMillicores => realTime.GetElapsedTime(latest.At) <= latest.ValidFor ? latest.Cpu.Millicores : double.NaN;
 
-    public double BaseMillicores => keyless.Millicores;
+    public (double Millicores, double Standing) Base => (keyless.Millicores, keyless.StandingMillicores);
 
     public bool IsSaturated => mark.IsSet;
 

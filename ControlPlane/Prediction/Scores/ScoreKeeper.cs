@@ -184,11 +184,13 @@ internal sealed class ScoreKeeper(
 
         var window = live.Window(clock.CurrentFactor);
         double BaseOf(FleetNode node) => Math.Min(
-            Math.Max(live.BaseOf(node.Id), node.Account?.LastingKeyless ?? 0), window?.SustainedKeyless(node.Id) ?? double.MaxValue);
+            Math.Max(live.BaseOf(node.Id).Millicores, node.Account?.LastingKeyless ?? 0),
+            window?.SustainedKeyless(node.Id) ?? double.MaxValue);
         nodes ??= fleet.State.Nodes;
         var members = nodes.Zip(nodes.Select(BaseOf), (n, basis) => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
             BaseMillicores = basis,
+            RecentMillicores = Math.Max(0, basis - live.BaseOf(n.Id).Standing),
             LatestMillicores = live.LatestOf(n.Id),
             PassingMillicores = Math.Max(0, (n.Account?.LastingKeyless ?? 0) - basis),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,

@@ -12,8 +12,11 @@ internal sealed class Demand
     /// <summary>Measured load is expected to last this many times its age.</summary>
     private const double Lifetime = 2;
 
-    /// <summary>Work without a key, such as a SCAN or a snapshot, is routine for this many seconds.</summary>
-    private const double KeylessGraceSeconds = 60;
+    /// <summary>Work without a key, such as a SCAN or an export, is routine for this many seconds.</summary>
+    private const double KeylessGraceSeconds = 300;
+
+    /// <summary>The same for disk and network traffic, such as a snapshot's.</summary>
+    private const double TrafficGraceSeconds = 60;
 
     /// <summary>The share of their length for which predicted steps count. Newer forecasts will show the later ones differently.</summary>
     private const double NearForecast = 0.25, LaterForecast = 0.05;
@@ -82,7 +85,7 @@ internal sealed class Demand
         var age = input.Episodes?.Of(subject.Name, subject.Resource)?.Seconds ?? 0;
         if (input.Episodes is null || subject.Resource is not null)
         {
-            var seconds = input.Episodes is null ? assumed.TotalSeconds : Lifetime * Math.Max(0, age - KeylessGraceSeconds);
+            var seconds = input.Episodes is null ? assumed.TotalSeconds : Lifetime * Math.Max(0, age - TrafficGraceSeconds);
             var scenario = new Scenario(seconds, assumed.TotalMinutes) { Fixed = subject.Base };
             var field = input.IsUrgent && subject.Resource is null ? present.Layers : subject.Field;
             return new(ScenarioKind.Present, field, [Within(subject, scenario, 1)]);
@@ -96,7 +99,7 @@ internal sealed class Demand
         {
             var weight = Lifetime * Math.Max(0, period.To - Math.Max(period.From, countsFrom));
             var lasted = Math.Clamp((age - KeylessGraceSeconds - period.From) / (period.To - period.From), 0, 1);
-            var keyless = double.Lerp(Math.Min(leastBase, subject.Base), subject.Base, lasted);
+            var keyless = double.Lerp(StandingBase(subject), subject.Base, lasted);
             var scenario = new Scenario(weight, 0) { Fixed = isCalm ? subject.Base + loads[0] - loads[k] : keyless };
             return Within(subject, scenario, PlanLimits.Hot, isReason: !isCalm);
         }).ToArray();
@@ -106,6 +109,11 @@ internal sealed class Demand
         layers[first] = layers[first] with { Minutes = assumed.TotalMinutes };
         return new(ScenarioKind.Present, present.Layers, layers);
     }
+
+    // What every node has, or this one has had for long. Only that says something about the coming hours.
+    private double StandingBase(Subject subject) => subject is { IsNode: true, Resource: null }
+        ? Math.Max(Math.Min(leastBase, subject.Base), subject.Base - placement.Model.Members[subject.Owner].RecentMillicores)
+        : subject.Base;
 
     // A segment that would fill any other node is like work without a key: moving all else away pays only if it is no passing hot key.
     private bool HasImmovableSegment(Subject subject)
@@ -142,7 +150,7 @@ internal sealed class Demand
             var share = options.SoonFirst && start >= input.Now + Planner.Near ? LaterForecast : NearForecast;
             var scenario = new Scenario(share * trust * span.TotalSeconds, span.TotalMinutes)
             {
-                Fixed = subject.Base,
+                Fixed = StandingBase(subject),
                 IsLater = start >= input.PlannedUntil,
             };
             return Within(subject, scenario, Math.Max(doubt, mean > subject.Limit ? 1 : PlanLimits.Hot), confidence >= input.MinConfidence);

@@ -145,7 +145,7 @@ public sealed class OrdinaryDayTests
     {
         var day = new Day(1);
 
-        var run = await PlayAsync(day.With((tenant, _) => day.Usual[tenant], 0) with { Scan = (node, _) => node == 0 ? 0.35 : 0 });
+        var run = await PlayAsync(day.With((tenant, _) => day.Usual[tenant], 3) with { Scan = (node, _) => node == 0 ? 0.35 : 0 });
 
         Assert.True(run.Executed == 1 && run.MovedSegments.Count() <= 3, run.ToString());
     }

@@ -136,12 +136,12 @@ public sealed class LoadIntakeTests : IDisposable
 
         for (var second = 0; second < 65; second++)
         {
-            Assert.Equal(0, intake.Live!.BaseOf(Reports.N1));
+            Assert.Equal(0, intake.Live!.BaseOf(Reports.N1).Millicores);
             real.Advance(TimeSpan.FromSeconds(1));
             await intake.AcceptAsync(Reports.Report(Reports.N1, second + 1, Start.AddSeconds(second), Reports.Load(4, 30, cpuMicros: 30_000), Reports.Load(6, 30, cpuMicros: 10_000)), default);
         }
 
-        Assert.Equal((60, 0), (Math.Round(intake.Live!.BaseOf(Reports.N1), 9), intake.Live.BaseOf(Reports.N2)));
+        Assert.Equal((60, 0), (Math.Round(intake.Live!.BaseOf(Reports.N1).Millicores, 9), intake.Live.BaseOf(Reports.N2).Millicores));
     }
 
     [Fact]

@@ -30,6 +30,29 @@ public sealed class PassingLoadTests
     }
 
     [Theory]
+    [InlineData(1, Foresight.Unforeseen, 150, false)]
+    [InlineData(2, Foresight.Unforeseen, 270, false)]
+    [InlineData(3, Foresight.NoHistory, 200, false)]
+    [InlineData(4, Foresight.Unforeseen, 480, true)]
+    [InlineData(5, Foresight.NoHistory, 480, true)]
+    internal async Task Slots_leave_work_without_a_key_only_after_five_minutes(int seed, Foresight foresight, int seconds, bool moves)
+    {
+        var folder = Directory.CreateTempSubdirectory("shardconsole-control-");
+        await using (var run = new ProductRun(new(seed, Cluster(seed), foresight, [new(RiseOn.NoKey, 1, seconds, seed)]), folder.FullName))
+        {
+            await run.PrepareAsync();
+
+            await run.PlayAsync(() => Task.CompletedTask);
+
+            var plans = (await run.Plane.Get<IPlanDesk>().ListAsync(default)).Where(plan => plan.State == PlanState.Done)
+                .Select(plan => $"{plan.MadeAt:mm:ss} {plan.Reason}").ToList();
+            Assert.True(plans.Count > 0 == moves, string.Join('\n', plans));
+        }
+
+        folder.Delete(recursive: true);
+    }
+
+    [Theory]
     [InlineData(1, 1.6)]
     [InlineData(2, 1.15)]
     public async Task Load_that_stays_is_relieved_soon_although_earlier_plans_came_too_late(int seed, double height)
