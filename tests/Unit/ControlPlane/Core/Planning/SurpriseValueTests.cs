@@ -105,8 +105,8 @@ public sealed class SurpriseValueTests
     }
 
     [Theory]
-    [InlineData(50, false)]
-    [InlineData(150, true)]
+    [InlineData(280, false)]
+    [InlineData(390, true)]
     public void Slots_move_away_from_work_without_a_key_once_it_has_lasted(int age, bool isPlanned)
     {
         var episodes = new EpisodeLog([new("n1", IsNode: true, null, ClusterCase.Now) { Seconds = age }]);
@@ -170,6 +170,7 @@ public sealed class SurpriseValueTests
             new(TimeSpan.FromSeconds(5), [.. Enumerable.Range(0, 30).Select(s => (float)load(s, ago))], new float[30]);
         var window = new LoadWindow(Enumerable.Range(0, 36).Reverse().Select(poll => Sample(5 * poll)), LoadWindow.DefaultLasting);
         var input = cluster.Input();
+        input = input with { Members = [.. input.Members.Select(member => member with { RecentMillicores = member.BaseMillicores })] };
         var board = Scorer.Run(input with { Measured = input.Measured with { Window = window } }, new() { ThresholdMillicores = 2000 });
         return new(ClusterCase.Now, board, [.. Enumerable.Repeat(1_000_000L, 30)]) { Episodes = EpisodeLog.Empty };
     }
