@@ -1,11 +1,11 @@
 # From the repository's root: docker build -f deploy/Dockerfile -t shardconsole .
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 # With .git, from which --version gets the commit.
 COPY . .
 RUN dotnet publish ControlPlane -c Release -o /opt/shardconsole
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 COPY --from=build /opt/shardconsole /opt/shardconsole
 # The resize commands for Kubernetes operators, which call the API server with curl.
 COPY deploy/scaling /opt/shardconsole/scaling

@@ -22,7 +22,7 @@ jobs:
       image: debian:13
       options: --init --cap-add NET_ADMIN --shm-size 2g
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates curl bzip2 libicu-dev procps tzdata
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates curl bzip2 libatomic1 libicu-dev procps tzdata
       - uses: actions/checkout@v5
         with:
           # The history tells the lint which files are new, and selects the part of the long tests.
@@ -30,7 +30,10 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -52,7 +55,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet test
       - name: Run the demo, with a migration and a restart
         if: ${{ !cancelled() }}

@@ -1,18 +1,35 @@
-using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace ShardConsole.ControlPlane.Platform.Tables;
 
 /// <summary>
 /// Splits one record at a time with CsvHelper. Given the whole file, the parser would take everything after a stray quote for one field.
 /// </summary>
-/// <param name="trim">Whether blanks outside quotes belong to the separator.</param>
-internal sealed class CsvSplitter(char separator, bool trim)
+internal sealed class CsvSplitter
 {
-    private readonly RecordReader reader = new();
-    private CsvConfiguration? configuration;
-    private CsvParser? parser;
+    private const char NoBreakSpace = '\u00A0';
+
+    /// <summary>Replaces no-break spaces during parsing, because CsvHelper trims only ASCII characters.</summary>
+    private const char Placeholder = '\u001F';
+
+    private readonly char separator;
+    private readonly bool trim;
+    private readonly CsvReaderOptions options;
+    private readonly CsvReaderOptions placeholderOptions;
+
+    /// <param name="trim">Whether blanks outside quotes belong to the separator.</param>
+    public CsvSplitter(char separator, bool trim)
+    {
+        (this.separator, this.trim) = (separator, trim);
+        options = new CsvReaderOptions
+        {
+            Separator = separator,
+            HasHeader = false,
+            TrimWhitespace = trim && separator != ' ',
+            OnMalformedRecord = _ => HasStrayQuote = true,
+        };
+        placeholderOptions = options with { WhitespaceCharacters = $" \t{Placeholder}" };
+    }
 
     /// <summary>Whether the last record had a quote where RFC 4180 allows none.</summary>
     public bool HasStrayQuote { get; private set; }
@@ -27,53 +44,32 @@ internal sealed class CsvSplitter(char separator, bool trim)
             return record.Split(separator, trim ? StringSplitOptions.TrimEntries : StringSplitOptions.None);
         }
 
-        reader.Begin(record);
-        parser ??= new CsvParser(reader, configuration ??= Configuration());
-        if (parser.Read() && !reader.IsExhausted)
+        if (!record.Contains(NoBreakSpace, StringComparison.Ordinal) || record.Contains(Placeholder, StringComparison.Ordinal))
         {
-            return parser.Record;
+            return Parse(record, options);
         }
 
-        parser = null;
-        return null;
+        var fields = Parse(record.Replace(NoBreakSpace, Placeholder), placeholderOptions);
+        return fields?.Select(field => field.Replace(Placeholder, NoBreakSpace)).ToArray();
     }
 
-    private CsvConfiguration Configuration() => new(CultureInfo.InvariantCulture)
+    private static string[]? Parse(string record, CsvReaderOptions options)
     {
-        Delimiter = separator.ToString(),
-        IgnoreBlankLines = false,
-        TrimOptions = trim && separator != ' ' ? TrimOptions.Trim : TrimOptions.None,
-        WhiteSpaceChars = [.. " \t\u00A0".Where(blank => blank != separator)],
-        BadDataFound = _ => HasStrayQuote = true,
-    };
+        // The empty first line keeps a binary key from being read as a byte order mark.
+        using var csv = CsvReader.Create(RawText.Encode($"\n{record}\n"), options);
 
-    private sealed class RecordReader : TextReader
-    {
-        private string record = "";
-        private int position;
-
-        /// <summary>The parser asked for more than the record and its line end, so it is inside quotes.</summary>
-        public bool IsExhausted { get; private set; }
-
-        public void Begin(string text) => (record, position, IsExhausted) = (text, 0, false);
-
-        public override int Read(char[] buffer, int index, int count)
+        // Only an open quote makes the line end part of the record. The callback gets only a record's first fault, so it may miss that.
+        if (!csv.Read() || csv.RawRecord.EndsWith((byte)'\n'))
         {
-            if (position > record.Length)
-            {
-                IsExhausted = true;
-                return 0;
-            }
-
-            var length = Math.Min(count, record.Length - position);
-            record.CopyTo(position, buffer, index, length);
-            if (length < count)
-            {
-                buffer[index + length++] = '\n';
-            }
-
-            position += length;
-            return length;
+            return null;
         }
+
+        var fields = new string[csv.FieldCount];
+        for (var i = 0; i < fields.Length; i++)
+        {
+            fields[i] = RawText.Decode(csv.GetSpan(i));
+        }
+
+        return fields;
     }
 }

@@ -8,7 +8,7 @@ internal sealed record AppRuntime(string[] Programs, string Main, string Install
     /// <summary>All runtimes. Paths are relative to the repository's root.</summary>
     public static IReadOnlyList<AppRuntime> All { get; } =
     [
-        new(["node"], "bench/apps/node/main.js", "install Node.js 20 or newer, then: npm ci --ignore-scripts --prefix bench/apps/node",
+        new(["node"], "bench/apps/node/main.js", "install Node.js 26 or newer, then: npm ci --ignore-scripts --prefix bench/apps/node",
         [
             "connect-redis", "cache-manager", "keyv-set-many", "redlock", "express-rate-limit", "rate-limiter-flexible",
             "socket-io-sharded", "socket-io-classic", "bullmq",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Compression;
+using System.Text;
 using CsvHelper;
 
 namespace ShardConsole.Bench.Weeks;
@@ -38,21 +39,20 @@ internal sealed record TenantTrace(string Name, DateTimeOffset Start, int StepSe
     {
         using var file = File.OpenRead(path);
         using Stream bytes = path.EndsWith(".gz", StringComparison.Ordinal) ? new GZipStream(file, CompressionMode.Decompress) : file;
-        using var csv = new CsvReader(new StreamReader(bytes), CultureInfo.InvariantCulture);
+        using var csv = CsvReader.Create(bytes, new CsvReaderOptions { Separator = ',', TrackLineNumbers = true });
         var rows = new List<(DateTimeOffset, string, double)>();
         try
         {
-            _ = csv.Read() && csv.ReadHeader();
             while (csv.Read())
             {
-                var time = DateTimeOffset.Parse(csv.GetField("time")!, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
-                rows.Add((time, csv.GetField("tenant")!, csv.GetField<double>("requests")));
+                var time = DateTimeOffset.Parse(csv.GetString("time"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+                rows.Add((time, csv.GetString("tenant"), csv.Parse<double>("requests")));
             }
         }
-        catch (Exception e) when (e is CsvHelperException or FormatException)
+        catch (Exception e) when (e is KeyNotFoundException or FormatException)
         {
-            var row = csv.Parser.RawRecord.Trim();
-            throw new InvalidDataException($"{path}, line {csv.Parser.Row}: \"{row}\" is not time,tenant,requests under that header.", e);
+            var row = Encoding.UTF8.GetString(csv.RawRecord);
+            throw new InvalidDataException($"{path}, line {csv.LineNumber}: \"{row}\" is not time,tenant,requests under that header.", e);
         }
 
         return rows;

@@ -7,7 +7,7 @@ namespace ShardConsole.EndToEnd.Tools;
 [Trait("Tier", "Slow")]
 public sealed class GeneratedClientTests : IDisposable
 {
-    private static readonly Version MinimumNode = new(20, 19);
+    private static readonly Version MinimumNode = new(26, 0);
 
     private readonly string folder = Directory.CreateTempSubdirectory("shardconsole-client-").FullName;
 

@@ -16,7 +16,7 @@ public sealed class ScriptTests
     {
         var node = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Select(folder => Path.Combine(folder, OperatingSystem.IsWindows() ? "node.exe" : "node")).FirstOrDefault(File.Exists);
-        Assert.SkipWhen(node is null, "node is not on the PATH; install Node.js 18 or later to run this test.");
+        Assert.SkipWhen(node is null, "node is not on the PATH; install Node.js 26 or later to run this test.");
         var cancellation = TestContext.Current.CancellationToken;
         var start = new ProcessStartInfo(node, [Path.Combine(Folder, file)])
         {
