@@ -42,7 +42,9 @@ jobs:
         if: failure()
         with:
           name: test-results${{ matrix.job }}
-          path: artifacts/test-results/*.*
+          path: |
+            artifacts/test/*.*
+            artifacts/test/*/debug
 
   smoke:
     strategy:
