@@ -116,7 +116,7 @@ internal sealed class LineConnection : IDisposable
             {
                 IsSilence = true,
             },
-            (AuthenticationException, _, _) when e.InnerException is null => new(ServerFault.Misconfigured,
+            (AuthenticationException, _, _) when e.GetBaseException() is AuthenticationException => new(ServerFault.Misconfigured,
                 $"The server's certificate is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
             (_, _, true) =>
                 new(ServerFault.Misconfigured, $"The server closed the TLS connection ({cause}). Check that this is its TLS port, and name "
