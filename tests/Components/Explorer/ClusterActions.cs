@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;

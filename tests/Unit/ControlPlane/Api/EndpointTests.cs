@@ -27,7 +27,7 @@ public sealed class EndpointTests
         "viewer /", "viewer /api-calls", "viewer /audit", "viewer /capacity", "viewer /clients", "viewer /clusters", "viewer /concepts", "viewer /doctor", "viewer /events", "viewer /fleet", "viewer /forecast", "viewer /heatmap", "viewer /import", "viewer /integrity", "viewer /migrations",
         "viewer /instances", "viewer /patterns", "viewer /plans", "viewer /plans/{Id}", "viewer /plans/{Id}/what-if", "viewer /settings", "viewer /what-if",
         "viewer /timeline",
-        "viewer /_blazor", "viewer /_blazor/disconnect/", "viewer /_blazor/initializers/", "viewer /_blazor/negotiate", "viewer /_framework/opaque-redirect", "viewer {**path:file}",
+        "viewer /_blazor", "viewer /_blazor/disconnect/", "viewer /_blazor/initializers/", "viewer /_blazor/negotiate", "viewer /_blazor/refresh", "viewer /_framework/opaque-redirect", "viewer {**path:file}",
         "viewer /hubs/cluster", "viewer /hubs/cluster/negotiate", "viewer /session/end", "viewer /swagger/{documentName}/swagger.{extension}",
         "administrator /access", "administrator /jobs/{**path}",
     ];

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Unit.ControlPlane.Api;
