@@ -87,6 +87,11 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
     // An urgent plan rests on the served load, which no page shows. Its own figures stand only while it is in time.
     private static bool FollowsScores(StoredPlan plan, PlanEta eta, ScoreBoard board) =>
         (eta.LateFor is not null && plan.Plan.Resize is null)
-        || ((plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual || plan.IsPrecaution)
-            && plan.Findings.Basis is not { IsUrgent: true } && board.Reactive is null);
+        || (IsForLoadToCome(plan) && plan.Findings.Basis is not { IsUrgent: true } && board.Reactive is null);
+
+    // A plan from before the first forecast keeps its kind when its reason becomes a prediction.
+    private static bool IsForLoadToCome(StoredPlan plan) =>
+        plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual
+        || plan.IsPrecaution
+        || plan is { Plan.Kind: Planner.Reactive, Findings.Causes: [{ Basis: FindingBasis.Forecast }, ..] };
 }

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Queries;
 
@@ -18,6 +19,18 @@ public sealed class CurrentFindingsTests : HotShardCase
         Assert.Equal(overview.PeakAfterPlan, findings.Nodes[0].After!.Value, 6);
         Assert.Equal(0, plan.Findings.MinutesOverAfter);
         Assert.True(findings.MinutesOverAfter > 0);
+    }
+
+    [Fact]
+    public async Task A_plan_from_before_the_first_forecast_follows_the_forecast_once_its_reason_is_a_prediction()
+    {
+        var plan = await ProposeAsync();
+        var restated = plan with { Plan = plan.Plan with { Kind = Planner.Reactive } };
+        await ForecastAsync(step => step is 12 or 13 ? 200 : 10);
+
+        var findings = World.Get<CurrentFindings>().Of(restated).Findings;
+
+        Assert.Equal(World.Get<CurrentFindings>().Of(plan).Findings.Nodes, findings.Nodes);
     }
 
     [Fact]
