@@ -129,7 +129,10 @@ public sealed class ConsoleTests
         await page.FillAsync("input[name=name]", "planner");
         await page.FillAsync("input[name=password]", "a long password 1");
         await page.ClickAsync("button[type=submit]");
-        await Assertions.Expect(page.Locator("#welcome-error")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator("#welcome-error")).ToContainTextAsync("name");
+
+        // The error is visible before the page's script has restored the code.
+        await Assertions.Expect(page.Locator("input[name=code]")).ToHaveValueAsync(console.SetupLink.Split("code=")[1]);
         await page.FillAsync("input[name=name]", "ops-1");
         await page.FillAsync("input[name=password]", "a long password 1");
         await page.ClickAsync("button[type=submit]");

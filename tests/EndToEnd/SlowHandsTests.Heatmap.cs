@@ -16,11 +16,11 @@ public sealed partial class SlowHandsTests
         await map.FocusAsync();
 
         // Held back, the server's answer cannot come between the key that begins and those that select.
-        line.Hold();
+        await line.HoldAsync();
         await page.Keyboard.PressAsync("b");
         await SelectAsync();
         await Assertions.Expect(bar).ToContainTextAsync("4 segments");
-        line.Release();
+        await line.ReleaseAsync();
         await Assertions.Expect(page.Locator("button[aria-pressed=true]", new() { HasTextString = "Select" })).ToBeVisibleAsync();
         await Assertions.Expect(bar).ToContainTextAsync("4 segments");
         await Assertions.Expect(bar.Locator("button").First).ToBeFocusedAsync();
@@ -30,7 +30,7 @@ public sealed partial class SlowHandsTests
 
         // Held back, the first answer cannot come between the presses.
         await SelectAsync();
-        line.Hold();
+        await line.HoldAsync();
         await page.Keyboard.PressAsync("Tab");
         await page.Keyboard.PressAsync("Tab");
         await Assertions.Expect(page.GetByRole(AriaRole.Button, new() { Name = "Create plan" })).ToBeFocusedAsync();
@@ -41,9 +41,9 @@ public sealed partial class SlowHandsTests
 
         // Looked for before it can come: it stays for some seconds only.
         var told = Assertions.Expect(page.Locator(".mud-snackbar").First).ToBeVisibleAsync();
-        line.Release();
+        await line.ReleaseAsync();
         await told;
-        Assert.Equal(1, line.Sent("PlanFor"));
+        Assert.Equal(1, await line.SentAsync("PlanFor"));
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed partial class SlowHandsTests
         await map.DblClickAsync(new() { Position = new() { X = 400, Y = 200 } });
 
         await Assertions.Expect(page).Not.ToHaveURLAsync(near);
-        Assert.Equal((1, 0), (line.Sent("ZoomOut"), line.Sent("OpenRow")));
+        Assert.Equal((1, 0), (await line.SentAsync("ZoomOut"), await line.SentAsync("OpenRow")));
     }
 
     [Fact]

@@ -41,9 +41,9 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         var find = page.GetByRole(AriaRole.Searchbox, new() { Name = "Filter nodes" });
         await NoteWrittenAsync(find);
 
-        line.Hold();
+        await line.HoldAsync();
         await find.PressSequentiallyAsync("n-0");
-        line.Release();
+        await line.ReleaseAsync();
 
         await Assertions.Expect(page).ToHaveURLAsync(new Regex("find=n-0$"));
         await Assertions.Expect(find).ToHaveValueAsync("n-0");
@@ -58,13 +58,13 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         await NoteWrittenAsync(slider);
         await slider.FocusAsync();
 
-        line.Hold();
+        await line.HoldAsync();
         for (var i = 0; i < 3; i++)
         {
             await page.Keyboard.PressAsync("ArrowRight");
         }
 
-        line.Release();
+        await line.ReleaseAsync();
 
         // Time goes on, and may rightly write one step less; never the beginning.
         await Assertions.Expect(page).ToHaveURLAsync(new Regex("at="));
@@ -101,9 +101,9 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
 
         await page.Keyboard.PressAsync("Control+A");
         var wanted = TimeProvider.System.GetUtcNow().AddDays(40);
-        line.Hold();
+        await line.HoldAsync();
         await page.Keyboard.TypeAsync(wanted.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
-        line.Release();
+        await line.ReleaseAsync();
         await dialog.GetByLabel("Start time").FillAsync("09:30");
 
         await Assertions.Expect(dialog).ToContainTextAsync(wanted.ToString("'Next: 'ddd d MMM' 09:30'", CultureInfo.InvariantCulture));
@@ -126,13 +126,13 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         var next = page.GetByRole(AriaRole.Button, new() { Name = "Next month" });
         await Assertions.Expect(page.Locator(".toolbar .month")).ToHaveTextAsync("January 2027");
 
-        line.Hold();
+        await line.HoldAsync();
         for (var i = 0; i < 3; i++)
         {
             await next.ClickAsync();
         }
 
-        line.Release();
+        await line.ReleaseAsync();
         await Assertions.Expect(page.Locator(".toolbar .month")).ToHaveTextAsync("April 2027");
     }
 
@@ -143,10 +143,10 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync("Audit");
         await page.Locator("#search-input").FocusAsync();
 
-        line.Hold();
+        await line.HoldAsync();
         await page.Keyboard.TypeAsync("s-07");
         await page.Keyboard.PressAsync("Enter");
-        line.Release();
+        await line.ReleaseAsync();
 
         await Assertions.Expect(page).ToHaveURLAsync(new Regex("/heatmap\\?order=hot&shard=7$"));
     }
@@ -195,17 +195,17 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/plans").ToString());
         var make = page.GetByRole(AriaRole.Button, new() { Name = "Make a plan now" });
         await Assertions.Expect(make).ToBeEnabledAsync();
-        var before = line.Sent("\"type\":\"click\"");
+        var before = await line.SentAsync("\"type\":\"click\"");
 
         // The page says it for some seconds only: who looks late is told by what was noted.
         await page.EvaluateAsync("() => new MutationObserver(() => { window.waited ||= 'waits' in document.documentElement.dataset; }).observe(document.documentElement, { attributes: true })");
-        line.Hold();
+        await line.HoldAsync();
         await make.DblClickAsync();
         await page.WaitForFunctionAsync("() => window.waited", null, new() { Timeout = Guard, PollingInterval = 250 });
-        line.Release();
+        await line.ReleaseAsync();
 
         await Assertions.Expect(page.Locator("html[data-waits]")).ToHaveCountAsync(0);
-        Assert.Equal(before + 1, line.Sent("\"type\":\"click\""));
+        Assert.Equal(before + 1, await line.SentAsync("\"type\":\"click\""));
     }
 
     [Fact]
@@ -260,14 +260,14 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         await Assertions.Expect(dialog.GetByRole(AriaRole.Button, new() { Name = "Back" })).ToBeFocusedAsync();
 
         // Held back, the server cannot catch a hand that is quicker than the line.
-        line.Hold();
+        await line.HoldAsync();
         foreach (var key in (string[])["Tab", "Tab", "Tab", "Tab", "Tab", "Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab"])
         {
             await page.Keyboard.PressAsync(key);
             Assert.True(await page.EvaluateAsync<bool>("() => document.activeElement.closest('.mud-dialog') !== null && document.activeElement.matches('button, textarea')"), $"{key} left the dialog's controls.");
         }
 
-        line.Release();
+        await line.ReleaseAsync();
         await page.Keyboard.PressAsync("Escape");
         await Assertions.Expect(dialog).ToHaveCountAsync(0);
         await Assertions.Expect(drain).ToBeFocusedAsync();

@@ -1,84 +1,50 @@
-using System.Text;
 using Microsoft.Playwright;
 
 namespace ShardConsole.EndToEnd.Harness;
 
-/// <summary>The line between a page and the server: what the page says is counted, and what the server answers can be held back, as on a slow line.</summary>
+/// <summary>Records what a page sends on its circuit, and can hold back the server's messages, as a slow network would.</summary>
+/// <remarks>
+/// It runs in the page, and starts afresh with each page load. Playwright's WebSocket routes can reorder a burst of frames, and Blazor
+/// stops rendering after a batch that is out of order.
+/// </remarks>
 internal sealed class CircuitLine
 {
-    private readonly Lock gate = new();
-    private readonly List<string> sent = [];
-    private readonly Queue<Action> held = new();
-    private bool isHeld;
+    private const string Script = """
+        window.circuit = { sent: [], held: null };
+        window.WebSocket = class extends WebSocket {
+          constructor(...args) {
+            super(...args);
+            if (!this.url.includes("/_blazor")) return;
+            this.addEventListener("message", (event) => {
+              if (!circuit.held) return;
+              event.stopImmediatePropagation();
+              circuit.held.push(() => this.dispatchEvent(new MessageEvent("message", { data: event.data })));
+            });
+          }
 
-    /// <summary>Goes between; before the page is opened.</summary>
-    public Task AttachAsync(IPage page) => page.RouteWebSocketAsync(url => url.Contains("/_blazor", StringComparison.Ordinal), browser =>
+          send(data) {
+            circuit.sent.push(typeof data === "string" ? data : new TextDecoder("latin1").decode(data));
+            super.send(data);
+          }
+        };
+        """;
+
+    private IPage page = null!;
+
+    /// <summary>Call it before the page is opened.</summary>
+    public Task AttachAsync(IPage page)
     {
-        var server = browser.ConnectToServer();
-        browser.OnMessage(frame =>
-        {
-            lock (gate)
-            {
-                sent.Add(frame.Binary is { } bytes ? Encoding.Latin1.GetString(bytes) : frame.Text ?? "");
-            }
-
-            Pass(server, frame);
-        });
-        server.OnMessage(frame =>
-        {
-            lock (gate)
-            {
-                if (isHeld)
-                {
-                    held.Enqueue(() => Pass(browser, frame));
-                    return;
-                }
-
-                Pass(browser, frame);
-            }
-        });
-    });
-
-    /// <summary>From now on answers wait.</summary>
-    public void Hold()
-    {
-        lock (gate)
-        {
-            isHeld = true;
-        }
+        this.page = page;
+        return page.AddInitScriptAsync(Script);
     }
 
-    /// <summary>All that waits goes on, in its order, and what follows passes.</summary>
-    public void Release()
-    {
-        lock (gate)
-        {
-            isHeld = false;
-            while (held.TryDequeue(out var pass))
-            {
-                pass();
-            }
-        }
-    }
+    public Task HoldAsync() => page.EvaluateAsync("() => { circuit.held ??= []; }");
 
-    /// <summary>How many messages of the page had some words in them.</summary>
-    public int Sent(string words)
-    {
-        lock (gate)
-        {
-            return sent.Count(m => m.Contains(words, StringComparison.Ordinal));
-        }
-    }
+    /// <summary>Delivers the held messages in their order, and lets later ones pass.</summary>
+    public Task ReleaseAsync() =>
+        page.EvaluateAsync("() => { const { held } = circuit; circuit.held = null; held.forEach((deliver) => deliver()); }");
 
-    private static void Pass(IWebSocketRoute to, IWebSocketFrame frame)
-    {
-        if (frame.Binary is { } bytes)
-        {
-            to.Send(bytes);
-        }
-        else
-        {
-            to.Send(frame.Text ?? "");
-        }
-    }
+    /// <summary>The number of the page's messages that contain the text.</summary>
+    public Task<int> SentAsync(string text) =>
+        page.EvaluateAsync<int>("(text) => circuit.sent.filter((message) => message.includes(text)).length", text);
 }
