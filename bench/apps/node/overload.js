@@ -65,7 +65,7 @@ const tenants = {
 
   async cache(name) {
     const store = new KeyvRedis(createCluster({ rootNodes: [{ url: `redis://127.0.0.1:${port}` }] }));
-    const cache = createCache({ stores: [new Keyv({ store, useKeyPrefix: false, namespace: undefined })] });
+    const cache = createCache({ stores: [new Keyv({ store })] });
     await cache.set(name, 'x'.repeat(500), hour);
     return paced(300, async () => assert.equal((await cache.get(name)).length, 500));
   },
