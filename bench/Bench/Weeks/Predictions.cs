@@ -16,7 +16,7 @@ internal sealed class Predictions(ControlWorld world, WeekMeter meter)
     {
         foreach (var (node, score) in board.Members.Zip(ProductVersion.Shown(board).Nodes))
         {
-            var server = Enumerable.Range(0, world.Cluster.Servers).First(server => WorldFleet.NameOf(server) == node.Member.Name);
+            var server = (int)node.Member.Id.Value - 1;
             Note(predictions, server, score.CrossesAt);
             Note(risks, server, ProductVersion.RiskAt(score));
         }

@@ -1,6 +1,5 @@
 using System.IO.Hashing;
 using System.Text;
-using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 namespace ShardConsole.Bench.Weeks;
@@ -9,7 +8,7 @@ namespace ShardConsole.Bench.Weeks;
 /// <param name="Level">The utilisation at the 99.5th percentile of the total load, if that were spread evenly.</param>
 /// <param name="IsSudden">A rise comes within 30 s. Otherwise the load is interpolated between steps.</param>
 /// <param name="SplitsTenants">A tenant that ever needs over 40 % of a server is spread over as many tags as it takes.</param>
-/// <param name="IsOwnNodes">Each server leads two shards and follows four.</param>
+/// <param name="IsOwnNodes">The servers are the product's simulated nodes, with two shards each and three replicas.</param>
 internal sealed record WeekShape(string Name, int Servers, double Level, bool IsSudden, bool SplitsTenants, bool IsOwnNodes = false)
 {
     public static readonly IReadOnlyList<WeekShape> All =
@@ -27,7 +26,7 @@ internal sealed class WeekCase : IWorldCase
     /// <summary>The harm of the first hours is that of the salt, which no policy could have prevented.</summary>
     public const int JudgedFrom = 3 * 3600;
 
-    private const int Segments = 256, Capacity = 1000, RiseSeconds = 30;
+    private const int Segments = 256, Capacity = 1000, RiseSeconds = 30, Replicas = 3;
     private const double IdleMillicores = DrawnCluster.IdleShare * Capacity, LargestTag = 0.4 * Capacity, ServerBytes = 1e9;
 
     private readonly TenantTrace trace;
@@ -90,17 +89,24 @@ internal sealed class WeekCase : IWorldCase
 
     private static WorldCluster LayoutOf(WeekShape shape, Random random)
     {
-        var shards = shape.IsOwnNodes ? 2 * shape.Servers : shape.Servers;
-        var layout = new WorldCluster(
+        if (shape.IsOwnNodes)
+        {
+            return WorldNodes.LayoutOf(new()
+            {
+                Nodes = shape.Servers,
+                Segments = Segments,
+                ShardsPerNode = 2,
+                NodeCpuMillicores = Capacity,
+                NodeGigabytes = Replicas * ServerBytes / 1e9,
+                Seed = random.Next(),
+            });
+        }
+
+        return new(
             [.. Enumerable.Repeat(Capacity, shape.Servers)],
-            [.. Enumerable.Range(0, Segments).Select(segment => segment * shards / Segments)],
+            [.. Enumerable.Range(0, Segments).Select(segment => segment * shape.Servers / Segments)],
             [.. Enumerable.Range(0, Segments).Select(_ => (long)(ServerBytes * shape.Servers / Segments * random.Noise(0.2)))],
             ServerBytes);
-        return !shape.IsOwnNodes ? layout : layout with
-        {
-            Holders = [.. Enumerable.Range(0, shards).Select(shard => Array.ConvertAll([0, 1, 2], next => (shard + next) % shape.Servers))],
-            FollowerShare = (SimulatedLoad.MicrosPerRequest(2) / SimulatedLoad.MicrosPerRequest(1)) - 1,
-        };
     }
 
     private double[][] Place()

@@ -37,7 +37,6 @@ internal sealed class WeekRun : IAsyncDisposable
     private readonly WeekMeter meter;
     private readonly Proposals proposals;
     private readonly Predictions predictions;
-    private readonly WorldFleet fleet;
     private readonly FakeTimeProvider time;
     private readonly DataFolder folder;
     private readonly ManualPlane plane;
@@ -50,7 +49,7 @@ internal sealed class WeekRun : IAsyncDisposable
     public WeekRun(WeekCase week, Way way)
     {
         (this.week, this.way, world, time) = (week, way, new(week), new(week.Origin));
-        (meter, fleet) = (new(world), new(world));
+        meter = new(world);
         (proposals, predictions) = (new(world), new(world, meter));
         folder = DataFolder.Open(Directory.CreateDirectory(Path.Combine(Peer.Folder, Path.GetRandomFileName())).FullName, exclusive: false);
         DataRegistration.Migrate(folder);
@@ -61,7 +60,7 @@ internal sealed class WeekRun : IAsyncDisposable
             // Only people read why a segment stays.
             ["Planning:MaxRefusals"] = "0",
         });
-        plane = new(HostSettings.Read(flags), folder, fleet, null, time);
+        plane = new(HostSettings.Read(flags), folder, world.Engine.Fleet, null, time);
     }
 
     public string Name => WeeksReport.KeyOf(week, way);
@@ -79,10 +78,9 @@ internal sealed class WeekRun : IAsyncDisposable
         await PrepareAsync();
         for (var moved = 0; world.TryStep(); moved = world.Score.Moves)
         {
-            time.SetUtcNow(week.Origin.AddSeconds(world.Second));
+            time.SetUtcNow(world.Now);
             if (world.Score.Moves > moved)
             {
-                fleet.ShowMoves();
                 await RollOutAsync();
             }
 
@@ -109,7 +107,7 @@ internal sealed class WeekRun : IAsyncDisposable
 
     private async Task PrepareAsync()
     {
-        _ = folder.Bind(WorldFleet.ClusterId, world.Owners.Length);
+        _ = folder.Bind(world.Engine.Fleet.State.ClusterId, world.Owners.Length);
 
         // Only pages read the history's frames of ten seconds and of a minute, so none are kept.
         await plane.Get<LoadIntake>().StartAsync(world.Owners.Length, HistoryTier.FiveMinutes.Seconds(), default);
@@ -142,7 +140,7 @@ internal sealed class WeekRun : IAsyncDisposable
 
     private async Task PollAsync()
     {
-        foreach (var report in fleet.Poll())
+        foreach (var report in world.Engine.Poll())
         {
             if (await plane.Get<LoadIntake>().AcceptAsync(report, default) is { Verdict: not IntakeVerdict.Taken } refusal)
             {

@@ -1,21 +1,12 @@
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
-/// <summary>The move of a segment from one shard to another.</summary>
-internal sealed record WorldMove(int Segment, int From, int To)
-{
-    public bool IsDone { get; set; }
-}
-
 /// <summary>Plays a situation step by step, and keeps its score. Every policy meets the same noise and the same missed polls.</summary>
 internal sealed class ControlWorld
 {
-    private const int MaxJobs = 4;
     private const double SegmentNoise = 0.1;
 
     private readonly Random random;
     private readonly int end;
-    private readonly List<WorldMove> queued = [];
-    private readonly List<Job> jobs = [];
     private readonly double[] noise;
 
     public ControlWorld(IWorldCase situation)
@@ -24,13 +15,18 @@ internal sealed class ControlWorld
         (random, Owners, Leaders) =
             (Draws.From(situation.Seed, 3), [.. Cluster.Owners], [.. Cluster.Holders.Select(servers => servers[0])]);
         (noise, Served, Used) = (new double[Owners.Length], new double[Owners.Length], new (double, double)[Cluster.Servers]);
+        Engine = Cluster.Nodes is { } nodes ? new WorldNodes(this, nodes) : new WorldFleet(this);
     }
 
     public IWorldCase Situation { get; }
 
     public WorldCluster Cluster { get; }
 
+    public IWorldEngine Engine { get; }
+
     public int Second { get; private set; }
+
+    public DateTimeOffset Now => Situation.Origin.AddSeconds(Second);
 
     /// <summary>The shard of each segment.</summary>
     public int[] Owners { get; }
@@ -52,15 +48,19 @@ internal sealed class ControlWorld
 
     public bool IsPolled => Second % Situation.PollSeconds == 0;
 
-    public bool IsMoving => queued.Count + jobs.Count > 0;
+    public bool IsMoving => Engine.IsMoving;
 
     public int ServerOf(int segment) => Leaders[Owners[segment]];
 
-    public WorldMove Move(int segment, int toShard)
+    public void Move(int segment, int toShard) => Engine.Move(segment, toShard);
+
+    public void Commit(int segment, int toShard)
     {
-        queued.Add(new(segment, Owners[segment], toShard));
-        return queued[^1];
+        (Owners[segment], Served[segment]) = (toShard, double.NaN);
+        Score = Score with { Bytes = Score.Bytes + Cluster.Bytes[segment], Moves = Score.Moves + 1 };
     }
+
+    public void Stall(double milliseconds) => Score = Score with { Harm = Score.Harm + (milliseconds / 1000) };
 
     public void Transfer(int shard, int toServer) => (Leaders[shard], Transfers) = (toServer, Transfers + 1);
 
@@ -72,11 +72,12 @@ internal sealed class ControlWorld
             BeginPoll();
         }
 
-        StartJobs();
-        var seconds = jobs.Count > 0 || Second % Situation.StepSeconds != 0 ? 1 : Situation.StepSeconds;
-        var utilisation = Serve(seconds);
-        jobs.RemoveAll(job => TryFinish(job, utilisation[job.Servers[0]]));
-        return (Second += seconds) < end;
+        var copying = Engine.StartCopies();
+        var seconds = IsMoving || Second % Situation.StepSeconds != 0 ? 1 : Situation.StepSeconds;
+        var utilisation = Serve(seconds, copying);
+        Second += seconds;
+        Engine.Advance(seconds, utilisation);
+        return Second < end;
     }
 
     private void BeginPoll()
@@ -92,10 +93,10 @@ internal sealed class ControlWorld
         Array.Clear(Used);
     }
 
-    private double[] Serve(int seconds)
+    private double[] Serve(int seconds, IEnumerable<int> copying)
     {
         var (segments, keyless) = Situation.DemandAt(Second + ((seconds - 1) / 2.0), Owners);
-        foreach (var server in jobs.SelectMany(job => job.Servers))
+        foreach (var server in copying)
         {
             keyless[server] += CopyCost.Millicores;
         }
@@ -132,41 +133,5 @@ internal sealed class ControlWorld
         }
 
         return utilisation;
-    }
-
-    private void StartJobs()
-    {
-        bool IsFree(WorldMove move) =>
-            !jobs.Exists(job => job.Servers.Contains(Leaders[move.From]) || job.Servers.Contains(Leaders[move.To]));
-        while (jobs.Count < MaxJobs && queued.Find(IsFree) is { } first)
-        {
-            var bytes = 0L;
-            var moves = queued.Where(move => (move.From, move.To) == (first.From, first.To))
-                .TakeWhile(move => CopyCost.DeleteMs(bytes += Cluster.Bytes[move.Segment]) <= CopyCost.JobDeleteMs || move == first)
-                    .ToList();
-            queued.RemoveAll(moves.Contains);
-            jobs.Add(new Job(moves, moves.Sum(move => Cluster.Bytes[move.Segment]), [Leaders[first.From], Leaders[first.To]]));
-        }
-    }
-
-    // The second after the last byte is the handover's.
-    private bool TryFinish(Job job, double sourceUtilisation)
-    {
-        if (job.Copied < job.Bytes)
-        {
-            job.Copied += sourceUtilisation > 1 ? CopyCost.SaturatedBytesPerSecond : CopyCost.BytesPerSecond;
-            return false;
-        }
-
-        job.Moves.ForEach(move => (Owners[move.Segment], Served[move.Segment], move.IsDone) = (move.To, double.NaN, true));
-        var stallMs = Cluster.HasFollowers ? 0 : CopyCost.ForkMs(Cluster.ServerBytes) + CopyCost.DeleteMs(job.Bytes);
-        Score = new(Score.Harm + (stallMs / 1000), Score.Bytes + job.Bytes, Score.Moves + job.Moves.Count);
-        return true;
-    }
-
-    /// <param name="Servers">The source and the target.</param>
-    private sealed record Job(List<WorldMove> Moves, long Bytes, int[] Servers)
-    {
-        public double Copied { get; set; }
     }
 }

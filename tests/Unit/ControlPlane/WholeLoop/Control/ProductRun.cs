@@ -28,7 +28,6 @@ internal sealed class ProductRun : IAsyncDisposable
     };
 
     private readonly ControlCase situation;
-    private readonly WorldFleet fleet;
     private readonly FakeTimeProvider time;
     private readonly HostSettings settings;
     private readonly DataFolder folder;
@@ -39,7 +38,7 @@ internal sealed class ProductRun : IAsyncDisposable
     public ProductRun(ControlCase situation, string path)
     {
         (this.situation, World, time) = (situation, new(situation), new(ControlCase.Zero.AddSeconds(situation.Start)));
-        (fleet, folder) = (new(World), DataFolder.Open(path, exclusive: false));
+        folder = DataFolder.Open(path, exclusive: false);
         using var flags = HostSettings.Load(new Dictionary<string, string?>
         {
             ["Fleet:Kind"] = "simulated",
@@ -54,7 +53,7 @@ internal sealed class ProductRun : IAsyncDisposable
             DataRegistration.Migrate(folder);
         }
 
-        Plane = new(settings, folder, fleet, null, time);
+        Plane = new(settings, folder, World.Engine.Fleet, null, time);
     }
 
     public ControlWorld World { get; }
@@ -98,7 +97,6 @@ internal sealed class ProductRun : IAsyncDisposable
             if (World.Score.Moves > moved)
             {
                 movedAt = World.Second;
-                fleet.ShowMoves();
                 await RollOutAsync();
             }
 
@@ -113,7 +111,7 @@ internal sealed class ProductRun : IAsyncDisposable
     public async Task RestartAsync()
     {
         await Plane.DisposeAsync();
-        Plane = new(settings, folder, fleet, null, time);
+        Plane = new(settings, folder, World.Engine.Fleet, null, time);
         await OpenAsync();
     }
 
@@ -160,7 +158,7 @@ internal sealed class ProductRun : IAsyncDisposable
 
     private async Task PollAsync()
     {
-        foreach (var report in fleet.Poll())
+        foreach (var report in World.Engine.Poll())
         {
             if (await Plane.Get<LoadIntake>().AcceptAsync(report, default) is { Verdict: not IntakeVerdict.Taken } refusal)
             {

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Fleets.Simulated;
+
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 /// <summary>The servers, shards and segments of a <see cref="ControlWorld"/> at its start.</summary>
@@ -11,6 +13,9 @@ internal sealed record WorldCluster(int[] Capacities, int[] Owners, long[] Bytes
 
     /// <summary>A follower's load as a share of its leader's.</summary>
     public double FollowerShare { get; init; }
+
+    /// <summary>The options of the simulated nodes that hold the data; null for a Valkey Cluster.</summary>
+    public SimulatedOptions? Nodes { get; init; }
 
     public int Servers => Capacities.Length;
 

@@ -7,28 +7,27 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
-/// <summary>Presents a <see cref="ControlWorld"/> as a Valkey Cluster with slot statistics, or as our nodes if it has followers.</summary>
-internal sealed class WorldFleet : IFleet, IReplicaControl
+/// <summary>Presents a <see cref="ControlWorld"/> as a Valkey Cluster with slot statistics.</summary>
+internal sealed class WorldFleet : IFleet, IWorldEngine
 {
     public const string ClusterId = "c0ffee00c0ffee00";
 
     private readonly ControlWorld world;
     private readonly WorldCluster cluster;
     private readonly WorldReports reports;
+    private readonly CopyJobs jobs;
     private readonly List<(StartMigration Request, WorldMove Move)> moves = [];
 
     public WorldFleet(ControlWorld world)
     {
-        (this.world, cluster, reports) = (world, world.Cluster, new(world));
-        Capabilities =
-            new(true, false) { CountsCommands = cluster.HasFollowers, RetainsCopies = false, HasPrimaries = !cluster.HasFollowers };
-        var memory = (long)(3 * cluster.Holders[0].Length * cluster.ServerBytes);
+        (this.world, cluster, reports, jobs) = (world, world.Cluster, new(world, ClusterId), new(world));
+        var memory = (long)(3 * cluster.ServerBytes);
         var nodes = cluster.Capacities.Select((cpu, server) => new FleetNode(
-            new(NodeOf(server), NameOf(server), "", new(cpu, memory, 0, 0), new($"host{server}", 1, 0, 0, 0)),
+            new(NodeOf(server), $"p{server:00}", "", new(cpu, memory, 0, 0), new($"host{server}", 1, 0, 0, 0)),
             NodeHealth.Alive, new(0, 0, 0, 0), 1, "", [], new Dictionary<NodeId, int>(), Now)).ToList();
         State = new(ClusterId, new ShardMap(), nodes, MigrationLimits.Default with { RetainSeconds = 0 }, false, "", default, [], Now)
         {
-            Stalls = cluster.Bytes.Index().Where(_ => !cluster.HasFollowers).ToDictionary(
+            Stalls = cluster.Bytes.Index().ToDictionary(
                 segment => new SegmentId((ushort)segment.Index),
                 s => new MoveStall(
                     "", s.Item / CopyCost.BytesPerKey, CopyCost.ForkMs(cluster.ServerBytes), CopyCost.DeleteMs(s.Item), 15_000)),
@@ -40,63 +39,31 @@ internal sealed class WorldFleet : IFleet, IReplicaControl
 
     public FleetState State { get; private set; }
 
-    public FleetCapabilities Capabilities { get; }
+    public FleetCapabilities Capabilities { get; } =
+        new(true, false) { CountsCommands = false, RetainsCopies = false, HasPrimaries = true };
 
-    private DateTimeOffset Now => world.Situation.Origin.AddSeconds(world.Second);
+    public IFleet Fleet => this;
 
-    public static string NameOf(int server) => $"p{server:00}";
+    public bool IsMoving => jobs.IsMoving;
 
-    public Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> requests, CancellationToken cancellation)
+    private DateTimeOffset Now => world.Now;
+
+    public void Move(int segment, int toShard) => jobs.Queue(segment, toShard);
+
+    public IEnumerable<int> StartCopies()
     {
-        var first = moves.Count + 1;
-        moves.AddRange(requests.Select(request => (request, world.Move(request.Segment.Value, request.To.Value - 1))));
-        ShowMoves();
-        return Task.FromResult<IReadOnlyList<FleetAnswer>>([.. requests.Select((_, i) => FleetAnswer.Accept((ulong)(first + i)))]);
+        jobs.Start();
+        return jobs.Servers;
     }
 
-    public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation)
+    public void Advance(int seconds, double[] utilisation)
     {
-        world.Transfer(shard.Value - 1, (int)request.To.Value - 1);
-        ShowMoves();
-        return Task.FromResult(FleetAnswer.Accept(0));
-    }
-
-    public Task<FleetAnswer> ChangeMoveAsync(
-        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
-        throw new NotSupportedException();
-
-    public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => throw new NotSupportedException();
-
-    public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) => throw new NotSupportedException();
-
-    public Task<FleetAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
-        throw new NotSupportedException();
-
-    public Task<FleetAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) =>
-        throw new NotSupportedException();
-
-    public void ShowMoves()
-    {
-        var migrations = moves.Select((move, i) => new MigrationStatus(
-            (ulong)i + 1, move.Request.PlanHash, move.Request.MoveNumber, move.Request.Segment, move.Request.From, move.Request.To,
-            move.Move.IsDone ? MigrationPhase.Done : MigrationPhase.Shadowing, false, 0, 0, 0, 0, 0, 0, 0, []));
-        var map = State.Map with
+        if (jobs.Advance(utilisation))
         {
-            Epoch = (ulong)(world.Score.Moves + world.Transfers + 1),
-            Owners = [.. world.Owners.Select(ShardOf)],
-            Shards = [.. cluster.Holders.Select((servers, shard) =>
-                new ShardInfo(ShardOf(shard), [.. servers.Order().Select(NodeOf)], NodeOf(world.Leaders[shard])))],
-        };
-        State = State with
-        {
-            Map = map,
-            Migrations = [.. migrations],
-            Nodes = [.. State.Nodes.Select(node => node with { Replicas = [.. ReplicasOf(node.Id, map)] })],
-        };
-        Changed?.Invoke();
+            ShowMoves();
+        }
     }
 
-    /// <summary>The reports of the servers that answer this poll.</summary>
     public List<LoadReport> Poll()
     {
         var (nodes, polled) = (State.Nodes.ToArray(), new List<LoadReport>());
@@ -110,13 +77,43 @@ internal sealed class WorldFleet : IFleet, IReplicaControl
         return polled;
     }
 
+    public Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> requests, CancellationToken cancellation)
+    {
+        var first = moves.Count + 1;
+        moves.AddRange(requests.Select(request => (request, jobs.Queue(request.Segment.Value, request.To.Value - 1))));
+        ShowMoves();
+        return Task.FromResult<IReadOnlyList<FleetAnswer>>([.. requests.Select((_, i) => FleetAnswer.Accept((ulong)(first + i)))]);
+    }
+
+    public Task<FleetAnswer> ChangeMoveAsync(
+        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
+    public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => throw new NotSupportedException();
+
+    public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) => throw new NotSupportedException();
+
+    private void ShowMoves()
+    {
+        var migrations = moves.Select((move, i) => new MigrationStatus(
+            (ulong)i + 1, move.Request.PlanHash, move.Request.MoveNumber, move.Request.Segment, move.Request.From, move.Request.To,
+            move.Move.IsDone ? MigrationPhase.Done : MigrationPhase.Shadowing, false, 0, 0, 0, 0, 0, 0, 0, []));
+        var map = State.Map with
+        {
+            Epoch = (ulong)(world.Score.Moves + 1),
+            Owners = [.. world.Owners.Select(ShardOf)],
+            Shards = [.. Enumerable.Range(0, cluster.Servers).Select(server => new ShardInfo(ShardOf(server), [NodeOf(server)], NodeOf(server)))],
+        };
+        State = State with
+        {
+            Map = map,
+            Migrations = [.. migrations],
+            Nodes = [.. State.Nodes.Select(node => node with { Replicas = [.. WorldReports.ReplicasOf(node.Id, map)] })],
+        };
+        Changed?.Invoke();
+    }
+
     private static NodeId NodeOf(int server) => new((ulong)server + 1);
 
     private static ShardId ShardOf(int shard) => new((ushort)(shard + 1));
-
-    private static IEnumerable<ReplicaStatus> ReplicasOf(NodeId node, ShardMap map) =>
-        from shard in map.Shards
-        where shard.Replicas.Contains(node)
-        let role = shard.PreferredLeader == node ? ReplicaRole.Leader : ReplicaRole.Follower
-        select new ReplicaStatus(shard.Id, role, 0, shard.PreferredLeader, 0, 0, 0, 0);
 }

@@ -7,13 +7,19 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 /// <summary>What the servers of a <see cref="ControlWorld"/> report at a poll.</summary>
-internal sealed class WorldReports(ControlWorld world)
+internal sealed class WorldReports(ControlWorld world, string clusterId)
 {
     /// <summary>The weight of a poll in an account's moving means.</summary>
     private const double Weight = 0.22;
 
     private readonly WorldCluster cluster = world.Cluster;
     private readonly int pollMs = 1000 * world.Situation.PollSeconds;
+
+    public static IEnumerable<ReplicaStatus> ReplicasOf(NodeId node, ShardMap map) =>
+        from shard in map.Shards
+        where shard.Replicas.Contains(node)
+        let role = shard.PreferredLeader == node ? ReplicaRole.Leader : ReplicaRole.Follower
+        select new ReplicaStatus(shard.Id, role, 0, shard.PreferredLeader, 0, 0, 0, 0);
 
     /// <summary>The node with its latest use.</summary>
     public FleetNode Measure(FleetNode node, int server, DateTimeOffset now)
@@ -38,7 +44,7 @@ internal sealed class WorldReports(ControlWorld world)
         var loads = held.Where(segment => !double.IsNaN(world.Served[segment])).Select(segment => LoadOf(segment, server));
         var status = new NodeStatus(0, 0, node.Use, 1, default, false, [.. node.Replicas], []);
         var sequence = (world.Second - world.Situation.Start) / world.Situation.PollSeconds;
-        return new(WorldFleet.ClusterId, node.Id, 1, sequence, now.ToUnixTimeMilliseconds() - pollMs, pollMs, [.. loads], [], status)
+        return new(clusterId, node.Id, 1, sequence, now.ToUnixTimeMilliseconds() - pollMs, pollMs, [.. loads], [], status)
         {
             Polled = cluster.HasFollowers ? null : new((long)RequestsOf(node.Use.CpuMillicores), gaps),
         };
