@@ -49,7 +49,8 @@ internal static class PlanText
             + (result.Shortage is not null && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "")
             + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "")
             + string.Concat(result.Findings.Skip(1).Where(f => f.Recurrence is not null)
-                .Select(f => $" {FindingText.Problem(f, now, terms)}"));
+                .Select(f => $" {FindingText.Problem(f, now, terms)}"))
+            + (countsOpenMoves && main?.Recurrence is not null ? " These figures count the approved moves as done." : "");
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
             [.. plan.Moves.Select(m => m with { Reason = Cause(result.Causes[m.Number - 1], terms) + KeysOf(m, terms) })],
@@ -86,10 +87,11 @@ internal static class PlanText
         return $"{work} lower{s} {what} to {FindingText.Value(main, main.After, terms)}{also}{Remainder(result.Findings, main, terms)}.";
     }
 
-    // What the plan makes worse comes before what it cannot mend.
+    // What the plan makes worse comes before what it cannot mend, and a node before a shard.
     private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main, ClusterTerms terms)
     {
-        var left = findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => (f.After > f.Before, f.After / f.Limit));
+        var left = findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit)
+            .MaxBy(f => (f.After > f.Before, f.SubjectKind == SubjectKind.Node, f.After / f.Limit));
         if (left is null && findings.Skip(1).FirstOrDefault(f => f is { Kind: FindingKind.PastOverload, Recurrence: null }) is { } past)
         {
             return $"; {FindingText.Subject(past, terms)} would have peaked at {FindingText.Load(past, past.After, terms)}";

@@ -117,9 +117,10 @@ internal sealed class ValueReport(Valuation found, PlanningOptions options)
     private PlanFinding PastFinding(PlanFinding finding, Subject subject) =>
         finding with { Kind = FindingKind.PastOverload, Basis = FindingBasis.History, After = PastPeak(found, subject) };
 
-    // The node that the plan would have left busiest, if that is over its limit and not the main one.
+    // The node that the plan would have left busiest, if that is near its limit and not the main one.
     private IEnumerable<PlanFinding> WorstPastPeak(PlanFinding main) => after.Model.Resources.Select(node => node[0])
-        .Where(cpu => cpu.IsLimited && PastPeak(found, cpu) > PlanLimits.Hot * cpu.Limit / cpu.Capacity && cpu.Name != main.Subject)
+        .Where(cpu => cpu.IsLimited && PastPeak(found, cpu) > PlanLimits.Aim(options) * cpu.Limit / cpu.Capacity)
+        .Where(cpu => cpu.Name != main.Subject)
         .OrderByDescending(cpu => PastPeak(found, cpu)).Take(1)
         .Select(cpu => PastFinding(Diagnosis.Of(after, cpu, 1), cpu) with
         {

@@ -260,9 +260,18 @@ internal sealed class Offloading(LocalSearch search, Valuation start)
     private bool IsLeaderFull(int shard) =>
         search.Current.LeaderOf(shard) is >= 0 and var node && Current.IsFull(search.Model.Resources[node][0]);
 
-    // A copy takes CPU, so a full node gets not even an idle segment.
-    private int[] TargetsFor(Subject source) => Array.FindAll(
-        search.Targets(source, RankedTargets, steps), target => !search.Model.Shares(source, target) && !IsLeaderFull(target));
+    // A copy takes CPU, so a full node gets not even an idle segment. A move within an overloaded node would not relieve it.
+    private int[] TargetsFor(Subject source)
+    {
+        var (model, node) = (search.Model, NodeOf(source));
+        var mustLeave = node.IsNode && (Current.IsOverloaded(node) || IsReportedFull(node.Owner));
+        bool Stays(int target) => model.Shares(source, target) || (mustLeave && search.Current.LeaderOf(target) == node.Owner);
+        return Array.FindAll(search.Targets(source, RankedTargets, steps), target => !Stays(target) && !IsLeaderFull(target));
+    }
+
+    // A node's own report shows a sudden rise before the samples of its segments do.
+    private bool IsReportedFull(int node) => search.Model.Resources[node][0] is { IsLimited: true } cpu
+        && search.Model.Members[node].LatestMillicores > PlanLimits.Full * cpu.Capacity;
 
     private IEnumerable<Change[]> Placements(Change[] moves, int[] targets, int count) =>
         targets.Where(target => target != moves[0].From && !search.IsSpent)

@@ -10,6 +10,11 @@ namespace ShardConsole.ControlPlane.Core.Planning.Value;
 /// each scenario. Added load always counts, but relief counts only in scenarios that exceeded the limit before the plan, and only if
 /// one of those is a reason for a plan.
 /// </summary>
+/// <remarks>
+/// A segment that exceeds the sharding threshold by itself does so on any shard. Counting that excess would make it pay to move every
+/// nearly idle neighbour away. For a shard that is only a part of its node, the arrays therefore have a second half, from which the
+/// harm is computed. There such a segment counts as the load that plans aim at.
+/// </remarks>
 internal sealed class Exposure
 {
     /// <summary>The chance that a load turns out higher by the headroom. It makes a plan aim below the limit.</summary>
@@ -31,13 +36,17 @@ internal sealed class Exposure
     private readonly float slope;
     private readonly float headroom;
 
+    /// <summary>The index at which the loads that do harm begin.</summary>
+    private readonly int judged;
+
     public Exposure(Subject subject, List<ScenarioSet> sets, Evaluation placement, PlanningOptions options)
     {
         var comfortZone = placement.Model.Input.Scores.ComfortZone;
         (Subject, Sets, Scenarios) = (subject, sets, [.. sets.SelectMany(set => set.Scenarios)]);
         (slope, headroom) = ((float)(comfortZone / SlowSeconds.Span(comfortZone)), (float)(1 / PlanLimits.Aim(options)));
         var length = (Scenarios.Length + Vector<float>.Count - 1) / Vector<float>.Count * Vector<float>.Count;
-        (Baseline, weights, floors, scale) = (new float[length], new float[length], new float[length], (float)(1 / subject.Limit));
+        judged = IsPartOfNode(subject, placement.Model) ? length : 0;
+        (Baseline, weights, floors, scale) = (new float[judged + length], new float[length], new float[length], (float)(1 / subject.Limit));
         (tails, rankWeights) = (new float[length], new float[length]);
         tails.AsSpan(RangeOf(ScenarioKind.Forecast)).Fill(Tail);
         foreach (var (segment, role) in placement.CarriedBy(subject))
@@ -45,9 +54,9 @@ internal sealed class Exposure
             Add(Baseline, role, segment, 1);
         }
 
+        Add(Baseline, FixedLoads(), 1);
         for (var k = 0; k < Scenarios.Length; k++)
         {
-            Baseline[k] += (float)Scenarios[k].Fixed;
             rankWeights[k] = (float)Scenarios[k].Weight;
             weights[k] = Scenarios[k].IsLater ? 0 : rankWeights[k];
         }
@@ -55,7 +64,7 @@ internal sealed class Exposure
         var isSource = Enumerable.Range(0, Scenarios.Length).Any(IsReason);
         for (var k = 0; k < length; k += Vector<float>.Count)
         {
-            Rate(scale * new Vector<float>(Baseline, k), k).CopyTo(floors, k);
+            Rate(scale * new Vector<float>(Baseline, judged + k), k).CopyTo(floors, k);
         }
 
         foreach (var k in Enumerable.Range(0, Scenarios.Length).Where(k => isSource && IsOverload(k)))
@@ -93,14 +102,28 @@ internal sealed class Exposure
         var offset = 0;
         foreach (var set in Sets)
         {
-            Add(sums.AsSpan(offset, set.Scenarios.Length), set.Field.Means(role, segment), sign);
+            var loads = set.Field.Means(role, segment);
+            Add(sums.AsSpan(offset, set.Scenarios.Length), loads, sign);
+            if (judged > 0)
+            {
+                AddCapped(sums.AsSpan(judged + offset, set.Scenarios.Length), loads, sign);
+            }
+
             offset += set.Scenarios.Length;
         }
     }
 
     /// <summary>The loads without any segment.</summary>
-    public float[] FixedLoads() =>
-        [.. Scenarios.Select(scenario => (float)scenario.Fixed), .. new float[Baseline.Length - Scenarios.Length]];
+    public float[] FixedLoads()
+    {
+        var loads = new float[Baseline.Length];
+        foreach (var (k, scenario) in Scenarios.Index())
+        {
+            loads[k] = loads[judged + k] = (float)scenario.Fixed;
+        }
+
+        return loads;
+    }
 
     /// <summary>The load in a scenario, as a ratio of the limit.</summary>
     public double Ratio(float[] loads, int scenario) => scale * loads[scenario];
@@ -122,7 +145,7 @@ internal sealed class Exposure
         for (var k = 0; k < weights.Length; k += Vector<float>.Count)
         {
             var rankWeight = new Vector<float>(rankWeights, k);
-            var (from, to) = (scale * new Vector<float>(before, k), scale * new Vector<float>(after, k));
+            var (from, to) = (scale * new Vector<float>(before, judged + k), scale * new Vector<float>(after, judged + k));
             rank += rankWeight * Evenness * (from - to) * (from + to);
 
             // The search spends most of its time here, and most scenarios are harmless.
@@ -143,12 +166,24 @@ internal sealed class Exposure
     public double SavedIn(ScenarioKind kind, float[] loads)
     {
         float[] partly = [.. Baseline];
-        loads.AsSpan(RangeOf(kind)).CopyTo(partly.AsSpan(RangeOf(kind)));
+        loads.AsSpan(judged)[RangeOf(kind)].CopyTo(partly.AsSpan(judged)[RangeOf(kind)]);
         return Compare(Baseline, partly).Saved;
     }
 
     /// <summary>The harm that moves could still save.</summary>
     public double Relievable(float[] loads) => Compare(loads, new float[loads.Length]).Saved;
+
+    private static bool IsPartOfNode(Subject subject, ClusterModel model) => !subject.IsNode && model.Leaders[subject.Owner] >= 0
+        && subject.Limit < model.Resources[model.Leaders[subject.Owner]][0].Limit;
+
+    private void AddCapped(Span<float> sums, ReadOnlySpan<float> loads, float sign)
+    {
+        var limit = (float)Subject.Limit;
+        for (var k = 0; k < sums.Length; k++)
+        {
+            sums[k] += sign * (loads[k] > limit ? limit / headroom : loads[k]);
+        }
+    }
 
     private bool IsOverload(int scenario) => Ratio(Baseline, scenario) > Scenarios[scenario].Trigger + 1e-6;
 

@@ -87,15 +87,17 @@ public sealed class SeparationTests
         Assert.True(StandingPlan.Stays(result.Plan!, input, result, Options));
     }
 
-    [Fact]
-    public void The_move_is_refused_at_its_start_if_the_target_has_become_hot()
+    [Theory]
+    [InlineData(200, 0, ObjectionKind.Needless)]
+    [InlineData(90, 90, ObjectionKind.Harmful)]
+    internal void The_move_is_refused_at_its_start_if_the_target_has_become_hot(double one, double other, ObjectionKind kind)
     {
-        var result = Run(new ClusterCase().With(1, 150, 150).With(2, 10).Plan());
-        var later = new ClusterCase().With(1, 150, 150).With(2, 200).Plan();
+        var result = Run(new ClusterCase().With(1, 150, 150).With(2, 10, 0).Plan());
+        var later = new ClusterCase().With(1, 150, 150).With(2, one, other).Plan();
 
         var objections = MoveReview.Of(later, Options, result.Plan!, Numbers(result.Plan!), result.Basis);
 
-        Assert.Equal(ObjectionKind.Harmful, Assert.Single(objections).Value.Kind);
+        Assert.Equal(kind, Assert.Single(objections).Value.Kind);
     }
 
     [Fact]
