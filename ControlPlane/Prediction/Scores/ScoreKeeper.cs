@@ -175,6 +175,16 @@ internal sealed class ScoreKeeper(
     // After a restart the forecast that was kept serves until the next one is there, here as on the heatmap.
     private ForecastResult? ForecastOf(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
 
+    // The scores give the load of a leader that is down to the first replica that is up. That has to be the one that was elected.
+    private ShardMap WithElectedFirst(ShardMap map)
+    {
+        var state = fleet.State;
+        ShardInfo Ordered(ShardInfo shard) =>
+            state.Find(shard.PreferredLeader) is { IsServing: false } && state.ClaimedLeaderOf(shard.Id) is { } elected
+                ? shard with { Replicas = [.. shard.Replicas.OrderBy(replica => replica != elected)] } : shard;
+        return state.Nodes.All(node => node.IsServing) ? map : map with { Shards = [.. map.Shards.Select(Ordered)] };
+    }
+
     private ScoreInput? InputOf(ShardMap map, IReadOnlyList<FleetNode>? nodes = null)
     {
         if (intake.Live is not { } live || map.SegmentCount != live.Segments)
@@ -211,7 +221,7 @@ internal sealed class ScoreKeeper(
             Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), LatestCpu = live.LatestCpu(), Window = window,
             Saturated = live.Saturated(), RecentlySaturated = live.RecentlySaturated(), BatchingGains = live.BatchingGains(),
         };
-        return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
+        return new ScoreInput(clock.GetUtcNow(), WithElectedFirst(map), members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
         {
             Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), sizes)
             {
