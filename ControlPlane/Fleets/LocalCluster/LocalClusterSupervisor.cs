@@ -30,6 +30,9 @@ internal sealed partial class LocalClusterSupervisor(
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
+    /// <summary>Ignores the host's timeout, which a stalled request may have used up. Stopping a node has its own limit.</summary>
+    public override Task StopAsync(CancellationToken cancellationToken) => base.StopAsync(CancellationToken.None);
+
     private async Task WorkAsync(CancellationToken stopping)
     {
         await StartedAsync(stopping);
@@ -167,7 +170,7 @@ internal sealed partial class LocalClusterSupervisor(
                     return;
                 }
 
-                Ended(log, node.Name, process.ExitCode);
+                Ended(log, node.Name, process.ExitCode is { } code ? $"code {code}" : "an unknown code");
             }
             catch (OperationCanceledException)
             {
@@ -263,8 +266,8 @@ internal sealed partial class LocalClusterSupervisor(
     [LoggerMessage(Level = LogLevel.Information, Message = "{Node} {How}, process {Pid}, client port {Port}")]
     private static partial void Running(ILogger logger, string node, int pid, string how, int port);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Node} exited with code {ExitCode}; restarting it")]
-    private static partial void Ended(ILogger logger, string node, int? exitCode);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Node} exited with {ExitCode}; restarting it")]
+    private static partial void Ended(ILogger logger, string node, string exitCode);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "{Node} cannot start; stopping")]
     private static partial void CannotStart(ILogger logger, string node);
