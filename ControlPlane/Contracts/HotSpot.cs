@@ -77,7 +77,9 @@ internal sealed record HotSpot(
         return new HotSpot(
             node.Name, Urls.Node(node.Name), use.Now, use.Peak, use.PeakAt, use.ComfortZone, use.RiskAt is null ? exceedsAt : null)
         {
-            Range = use.Range,
+
+            // A peak above the forecast's range is the measured load.
+            Range = use.Peak > use.Range?.High + 0.005 ? null : use.Range,
             RiskAt = use.RiskAt,
             Resource = ResourceName(use.Name),
             PeakAfterPlan = isPlanned ? use.PeakAfterPlan : double.NaN,

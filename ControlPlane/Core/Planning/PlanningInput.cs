@@ -72,7 +72,7 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>The CPU demand of the last days, see <see cref="PastLoad"/>; null if it is unknown.</summary>
     public LoadField? History { get; init; }
 
-    /// <summary>When a person last rejected, stopped or reverted a plan. Overloads before that are no reason for another.</summary>
+    /// <summary>When a person last answered the past with a decision on a plan. Earlier overloads are no reason for another.</summary>
     public DateTimeOffset DismissedAt { get; init; }
 
     /// <summary>Multiplies the price of moves, while a policy's daily budget is running out.</summary>
@@ -179,10 +179,13 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
         UnderWay = [.. UnderWay.Where(move => !move.HasArrived || Scores.Map.OwnerOf(move.Segment) != move.To)],
     };
 
+    /// <summary>The same for a person who asks for a plan: measured load lasts, and no earlier decision holds a plan back.</summary>
+    public PlanningInput ForRequest() => this with { Episodes = null, DismissedAt = default };
+
     /// <summary>The same as a plan on this basis saw it.</summary>
     public PlanningInput For(PlanBasis basis)
     {
-        var input = basis.IsRequested ? this with { Episodes = null } : this;
+        var input = basis.IsRequested ? ForRequest() : this;
         if (basis.IsUrgent)
         {
             return input.ForFullNodes();

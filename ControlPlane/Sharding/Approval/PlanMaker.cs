@@ -110,6 +110,7 @@ internal sealed class PlanMaker(
                     occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, episodes.Log,
                     estimates.IsGuessed)
                 {
+                    Recomputed = refreshes,
                     Cluster = fleet.State,
                     SpentBytes = await plans.SpentByPoliciesAsync(inForce.Values, input.Now, cancellation),
                 };
@@ -134,11 +135,13 @@ internal sealed class PlanMaker(
     private PlanDecision Worded(PlanDecision decision, PlanFacts facts)
     {
         var input = decision.Planned ?? facts.Input;
-        var countsOpenMoves = input.TransfersUnderWay.Count > 0 || input.UnderWay.Any(move => !move.HasArrived);
-        var result = PlanText.Write(Sizing.AddTo(decision.Result, input), input.Now, null, terms.Current, countsOpenMoves);
+        var result = PlanText.Write(Sizing.AddTo(decision.Result, input), input.Now, null, terms.Current, CountsOpenMoves(input));
         result = decision is PlanDecision.Propose ? PlanVerifier.WithoutBrokenPlan(input, result, facts.Settings.Planning) : result;
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }
+
+    private static bool CountsOpenMoves(PlanningInput input) =>
+        input.TransfersUnderWay.Count > 0 || input.UnderWay.Any(move => !move.HasArrived);
 
     // The planner waits, and leaves out keyless load, for up to minutes. The newest run must not deny the overload meanwhile.
     // Storing a run would expire a proposed plan.
@@ -165,7 +168,7 @@ internal sealed class PlanMaker(
             case PlanDecision.Keep { Plan: var kept, Restated: var restated }:
                 if (restated is not null)
                 {
-                    var current = PlanText.Write(Sizing.AddTo(restated, input), input.Now, null, terms.Current);
+                    var current = PlanText.Write(Sizing.AddTo(restated, input), input.Now, null, terms.Current, CountsOpenMoves(input));
                     await plans.UpdateFindingsAsync(kept.Id, stored => stored.RestatedAs(current, input.Now), null, cancellation);
                 }
 

@@ -121,14 +121,21 @@ internal static class PlanQueries
         return (moves, transfers);
     }
 
-    /// <summary>When a person last rejected, stopped or reverted a plan of the planner's; the default if nobody has.</summary>
+    /// <summary>
+    /// When a person last rejected, stopped or reverted a plan of the planner's, or scheduled one for the past that has yet to start.
+    /// The default if nobody has.
+    /// </summary>
     public static async Task<DateTimeOffset> DismissedAtAsync(this PlanStore plans, CancellationToken cancellation)
     {
         var recent = await plans.ListAsync(cancellation);
         var own = recent.Where(plan => plan.Plan.Kind is Planner.Predictive or Planner.Reactive or RebalancePlanner.Kind).ToList();
         var refused = own.SelectMany(plan => plan.Decisions).Where(entry => entry.State is PlanState.Rejected or PlanState.Halted);
         var reverts = recent.Where(plan => own.Exists(reverted => reverted.Id == plan.Reverts)).Select(plan => plan.Approval);
-        return refused.Concat(reverts.OfType<PlanLogEntry>()).Select(entry => entry.At).DefaultIfEmpty().Max();
+
+        // A second plan would rest on a placement that does not exist yet.
+        var scheduled = own.Where(plan => plan is { State: PlanState.Scheduled, IsForPast: true, ApprovedByPerson: not null });
+        return refused.Concat(reverts.Concat(scheduled.Select(plan => plan.Approval)).OfType<PlanLogEntry>())
+            .Select(entry => entry.At).DefaultIfEmpty().Max();
     }
 
     private static TransferCause CauseOf(StoredPlan plan) => plan switch

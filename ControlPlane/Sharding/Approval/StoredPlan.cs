@@ -122,6 +122,7 @@ internal sealed record StoredPlan(
     {
         Basis = Findings.Basis ?? PlanBasis.Forecast,
         IsPrecaution = IsPrecaution,
+        PastPeak = IsForPast ? Findings.Causes[0].Before : null,
         RestatedAt = Findings.Restated?.At,
     };
 

@@ -26,7 +26,11 @@ internal static class PlanNeed
         var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanStalls.Seconds(plan, state, planning))}" : "";
         var advice = plan.Resize is null ? state.AdviceOnly : null;
         var title = advice is null ? "Approve plan" : state.NeedsAllowMoves ? "Allow moves to run plan" : "Review the advice of plan";
-        return new NeedsYou("plan", $"{title} {stored.Id[..4]}", $"{work}{size}.{(findings.CrossesAt <= now ? "" : Gain(findings))} {advice}".TrimEnd(), Urls.Plan(stored.Id[..4]), $"Review plan {stored.Id[..4]}", findings.CrossesAt)
+
+        // No hot spot beside the item shows what such a plan is for.
+        var why = stored.IsForPast ? findings.Headline : null;
+        var detail = $"{why} {work}{size}.{(findings.CrossesAt <= now ? "" : Gain(findings))} {advice}".Trim();
+        return new NeedsYou("plan", $"{title} {stored.Id[..4]}", detail, Urls.Plan(stored.Id[..4]), $"Review plan {stored.Id[..4]}", findings.CrossesAt)
         {
             Plan = stored.Id,
             IsAdvice = advice is not null,

@@ -21,9 +21,8 @@ internal static class ControlStep
         var overtaken = facts.Open.Where(open => facts.Occasion == PlanOccasion.Due && facts.Input.Scores.IsOverNow
             && open is { IsDeferredByPolicy: true, Plan.Kind: Planner.Predictive } && IsOvertaken(open, facts.Input)).ToList();
 
-        // A person who asks for a plan gets one on the load of the moment.
-        var input =
-            overtaken.Aggregate(facts.Input, Without) with { Episodes = facts.Occasion == PlanOccasion.Due ? facts.Episodes : null };
+        var input = overtaken.Aggregate(facts.Input, Without);
+        input = facts.Occasion == PlanOccasion.Due ? input with { Episodes = facts.Episodes } : input.ForRequest();
         var decision = Search(facts with { Input = input });
         return decision with
         {
@@ -103,23 +102,31 @@ internal static class ControlStep
         var input = facts.Input;
         var waiting = proposed.FindLast(open => open.Plan.Kind == Planner.Reactive
             || (open.Plan.Kind == Planner.Predictive && input.Scores.Reactive is null));
-        return input.Only is null && waiting is not null
+        return input.Only is null && waiting is not null && waiting.Id != facts.Recomputed
             && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, facts.Settings.Planning) ? waiting : null;
     }
 
     // A standing plan keeps its moves, but must not call an overload due that has ended, nor one past that is due.
+    // An import can change the past at any time.
     private static PlanningResult? Restated(OpenPlan kept, PlanFacts facts, PlanningResult newest)
     {
         var isOld = facts.Input.Now - (kept.RestatedAt ?? kept.Plan.MadeAt) >= ReasonLasts;
-        if (facts.Input.Only is not null || (!isOld && PlanFinding.IsPrecaution(newest.Findings) == kept.IsPrecaution))
+        var mayDiffer = isOld || kept.PastPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
+        if (facts.Input.Only is not null || !mayDiffer)
         {
             return null;
         }
 
         var (input, options) = (facts.Input.For(kept.Basis), facts.Settings.Planning);
         var current = Planner.Evaluate(input, options, kept.Plan.Moves, kept.Plan.Transfers, newest.PlannedUntil);
-        var relieves = current is { Plan: not null, Findings: [var main, ..] } && main.After < main.Before;
-        return relieves && (isOld || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution) ? current : null;
+        if (current is not { Plan: not null, Findings: [var main, ..] } || !(main.After < main.Before))
+        {
+            return null;
+        }
+
+        var hasOtherPeak = kept.PastPeak is { } peak && main.Basis == FindingBasis.History
+            && Math.Abs(main.Before - peak) > PlanLimits.Far * peak;
+        return isOld || hasOtherPeak || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution ? current : null;
     }
 
     private static PlanDecision WithoutPlan(PlanFacts facts, PlanningResult result)

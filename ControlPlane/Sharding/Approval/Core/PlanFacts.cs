@@ -16,6 +16,9 @@ internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDe
     /// <summary>Its reason is an overload of the last days.</summary>
     public bool IsPrecaution { get; init; }
 
+    /// <summary>The peak of the last days that its reason states; null if it has another reason.</summary>
+    public double? PastPeak { get; init; }
+
     /// <summary>When its reason was last rewritten; null if it never was.</summary>
     public DateTimeOffset? RestatedAt { get; init; }
 
@@ -41,6 +44,9 @@ internal sealed record PlanFacts(
     PlanOccasion Occasion, PlanningInput Input, SettingsSnapshot Settings, IReadOnlyList<OpenPlan> Open,
     IReadOnlyList<Restraint> Restraints, EpisodeLog Episodes, bool IsEstimated = false)
 {
+    /// <summary>The id of the plan that a person has asked to recompute. It stays only if the new plan has the same moves.</summary>
+    public string? Recomputed { get; init; }
+
     public FleetState Cluster { get; init; } = FleetState.Unknown;
 
     /// <inheritdoc cref="PolicyFacts.SpentBytes"/>
