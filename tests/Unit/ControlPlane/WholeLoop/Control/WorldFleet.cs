@@ -102,7 +102,7 @@ internal sealed class WorldFleet : IFleet, IWorldEngine
         {
             Epoch = (ulong)(world.Score.Moves + 1),
             Owners = [.. world.Owners.Select(ShardOf)],
-            Shards = [.. Enumerable.Range(0, cluster.Servers).Select(server => new ShardInfo(ShardOf(server), [NodeOf(server)], NodeOf(server)))],
+            Shards = [.. Enumerable.Range(0, cluster.Servers).Select(i => new ShardInfo(ShardOf(i), [NodeOf(i)], NodeOf(i)))],
         };
         State = State with
         {

@@ -67,8 +67,8 @@ internal sealed class WorldNodes : IWorldEngine
         var polled = new List<LoadReport>();
         foreach (var (server, node) in fleet.State.Nodes.Index().Where(node => world.Answers[node.Index]))
         {
-            var measured = reports.Measure(node with { Replicas = [.. WorldReports.ReplicasOf(node.Id, fleet.State.Map)] }, server, world.Now);
-            polled.Add(reports.Of(measured, server, world.Now));
+            var hosting = node with { Replicas = [.. WorldReports.ReplicasOf(node.Id, fleet.State.Map)] };
+            polled.Add(reports.Of(reports.Measure(hosting, server, world.Now), server, world.Now));
         }
 
         // The state shows a report only after the next step.
