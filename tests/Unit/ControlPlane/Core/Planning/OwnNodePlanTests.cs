@@ -64,7 +64,7 @@ public sealed class OwnNodePlanTests
     [Fact]
     public void The_reason_names_a_node_that_the_plan_overloads_before_a_shard()
     {
-        var input = Cluster().With(1, 200, 200).With(4, 440).With(7, 440).With(2, 200).With(5, 200).With(8, 140)
+        var input = Cluster().With(1, 200, 200).With(4, 440).With(7, 440).With(2, 175, 175).With(5, 50).With(8, 140)
             .With(3, 200).With(6, 200).Plan();
         var move = new Move(1, new(0), ClusterCase.Shard(1), ClusterCase.Shard(8), 200, 1, "");
 
