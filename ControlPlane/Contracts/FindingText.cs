@@ -14,7 +14,8 @@ internal static class FindingText
         var (name, before) = (Subject(finding, terms), Load(finding, finding.Before, terms));
         return finding switch
         {
-            { IsLowerBound: true } => $"{name} is saturated: its demand is at least {before}.",
+            { IsLowerBound: true } or { Kind: FindingKind.Saturation, Before: <= 1 } =>
+                $"{name} is saturated: its demand is at least {before}.",
             { Kind: FindingKind.Saturation } => $"{name} is saturated: its estimated demand is {before}.",
             { Kind: FindingKind.HotSegment } => $"{Show.Sentence(name)} alone needs {before}, and no move can split it.",
             { Kind: FindingKind.Imbalance } =>

@@ -12,6 +12,9 @@ internal sealed record NodeRatioEffect(NodeId Node, double Before, double After)
 {
     /// <summary>The same for its memory; null unless some node is running short of memory.</summary>
     public (double Before, double After)? Memory { get; init; }
+
+    /// <summary>The capacity in millicores that the ratios refer to; 0 if unknown.</summary>
+    public double Capacity { get; init; }
 }
 
 /// <summary>A leader transfer that was considered and not taken, and why.</summary>

@@ -197,6 +197,7 @@ internal sealed record PlanFindings(
     {
         MemoryBefore = Known(effect.Memory?.Before ?? double.NaN),
         MemoryAfter = Known(effect.Memory?.After ?? double.NaN),
+        Capacity = effect.Capacity,
     };
 
     private static double? Known(double value) => double.IsFinite(value) ? value : null;
@@ -215,4 +216,7 @@ internal sealed record NodeFinding(string Node, double? Before, double? After)
     public double? MemoryBefore { get; init; }
 
     public double? MemoryAfter { get; init; }
+
+    /// <inheritdoc cref="NodeRatioEffect.Capacity"/>
+    public double Capacity { get; init; }
 }

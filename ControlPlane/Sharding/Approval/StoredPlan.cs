@@ -124,6 +124,7 @@ internal sealed record StoredPlan(
         IsPrecaution = IsPrecaution,
         PastPeak = IsForPast ? Findings.Causes[0].Before : null,
         RestatedAt = Findings.Restated?.At,
+        Capacities = [.. Findings.Nodes.Where(node => node.Capacity > 0).Select(node => (node.Node, node.Capacity))],
     };
 
     /// <summary>Changes with every change of state.</summary>

@@ -120,6 +120,7 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         return new NodeRatioEffect(NodeIdOf(resources[0].Owner), without, with)
         {
             Memory = Array.Find(resources, subject => subject.Resource == NodeResource.Memory) is { } memory ? Ratios(memory) : null,
+            Capacity = resources[0].Capacity,
         };
     }
 

@@ -111,7 +111,8 @@ internal static class ControlStep
     private static PlanningResult? Restated(OpenPlan kept, PlanFacts facts, PlanningResult newest)
     {
         var isOld = facts.Input.Now - (kept.RestatedAt ?? kept.Plan.MadeAt) >= ReasonLasts;
-        var mayDiffer = isOld || kept.PastPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
+        var isOutdated = isOld || facts.Occasion != PlanOccasion.Due || HasOtherCapacity(kept, newest);
+        var mayDiffer = isOutdated || kept.PastPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
         if (facts.Input.Only is not null || !mayDiffer)
         {
             return null;
@@ -126,8 +127,13 @@ internal static class ControlStep
 
         var hasOtherPeak = kept.PastPeak is { } peak && main.Basis == FindingBasis.History
             && Math.Abs(main.Before - peak) > PlanLimits.Far * peak;
-        return isOld || hasOtherPeak || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution ? current : null;
+        return isOutdated || hasOtherPeak || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution ? current : null;
     }
+
+    // A limit that is learned from throttling varies slightly.
+    private static bool HasOtherCapacity(OpenPlan kept, PlanningResult newest) => kept.Capacities
+        .Join(newest.Nodes, stated => stated.Node, node => node.Node.ToString(), (stated, node) => node.Capacity / stated.Millicores)
+        .Any(ratio => Math.Abs(ratio - 1) > PlanLimits.Margin);
 
     private static PlanDecision WithoutPlan(PlanFacts facts, PlanningResult result)
     {

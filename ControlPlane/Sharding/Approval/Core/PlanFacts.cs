@@ -22,6 +22,9 @@ internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDe
     /// <summary>When its reason was last rewritten; null if it never was.</summary>
     public DateTimeOffset? RestatedAt { get; init; }
 
+    /// <summary>The capacities that its figures refer to, by node id. Versions before 0.6.0 stored none.</summary>
+    public IReadOnlyList<(string Node, double Millicores)> Capacities { get; init; } = [];
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 }
 

@@ -93,6 +93,18 @@ public sealed class OverloadTests
             "n1 is saturated: its estimated demand is 150 % of its CPU. 11 moves (11.0 MB) lower it to 68 %.", result.Reason);
     }
 
+    // The reads of a replica, for one, get no assumed demand.
+    [Fact]
+    public void The_load_of_a_saturated_node_is_a_lower_bound_if_no_demand_is_assumed()
+    {
+        var input = Primaries(96, 25, 25).Input();
+        var saturated = input with { Members = [input.Members[0] with { IsSaturated = true }, .. input.Members.Skip(1)] };
+
+        var result = Run(Primaries(96, 25, 25).Plan() with { Scores = Scorer.Run(saturated, new() { ThresholdMillicores = 84 }) });
+
+        Assert.StartsWith("n1 is saturated: its demand is at least 96 % of its CPU.", result.Reason);
+    }
+
     [Fact]
     public void A_key_whose_estimated_demand_would_saturate_its_target_stays()
     {
