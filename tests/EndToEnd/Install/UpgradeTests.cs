@@ -42,7 +42,9 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         // Only the addresses of these objects are used: they cannot start another build's program.
         var nodes = FreePorts.Take(12).Chunk(4).Select((ports, i) => new NodeProcess($"n{i + 1}", ports, $"n{i + 1}", [])).ToList();
         using var admin = new AdminClient(key, () => nodes);
-        nodes.ForEach(node => Start([Checkout.Dotnet, released], node, nodes));
+
+        // The releases target a runtime that is older than the SDK's.
+        nodes.ForEach(node => Start([Checkout.Dotnet, "--roll-forward", "Major", released], node, nodes));
         await WaitUntilSettledAsync(admin);
         await admin.LimitAsync(TestCluster.Patient with { RetainSeconds = 1 });
         var map = (await admin.ClusterAsync(nodes[0])).Map;
