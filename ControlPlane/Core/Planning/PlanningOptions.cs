@@ -67,7 +67,7 @@ internal sealed record PlanningOptions
     /// <summary>Predicted overload in the next two hours weighs more than later overload. If false, all of the horizon weighs as much.</summary>
     public bool SoonFirst { get; init; } = true;
 
-    /// <summary>A new plan replaces a waiting one that falls short of its value by more than this share, 0..1.</summary>
+    /// <summary>An automatic plan replaces a waiting one that falls short of its value by more than this share, 0..1.</summary>
     public double ReplaceGain { get; init; } = 0.4;
 
     /// <summary>The history that a plan for past overloads or for split co-access groups needs, 0..720. 0 disables such plans.</summary>

@@ -102,8 +102,11 @@ internal static class ControlStep
         var input = facts.Input;
         var waiting = proposed.FindLast(open => open.Plan.Kind == Planner.Reactive
             || (open.Plan.Kind == Planner.Predictive && input.Scores.Reactive is null));
+
+        // The margin spares a person changes that they did not ask for. A severe overload would let it hide a second one.
+        var options = facts.Occasion == PlanOccasion.Due ? facts.Settings.Planning : facts.Settings.Planning with { ReplaceGain = 0 };
         return input.Only is null && waiting is not null && waiting.Id != facts.Recomputed
-            && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, facts.Settings.Planning) ? waiting : null;
+            && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, options) ? waiting : null;
     }
 
     // A standing plan keeps its moves, but must not call an overload due that has ended, nor one past that is due.

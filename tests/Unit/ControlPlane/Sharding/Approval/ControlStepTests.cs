@@ -56,6 +56,22 @@ public sealed class ControlStepTests
     public void A_request_does_not_wait() =>
         Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Requested, On(1, false), On(2, false))).Approval);
 
+    [Theory]
+    [InlineData(PlanOccasion.Due, 430, false)]
+    [InlineData(PlanOccasion.Requested, 430, true)]
+    [InlineData(PlanOccasion.Requested, 300, false)]
+    internal void A_request_replaces_a_waiting_plan_that_leaves_a_lesser_overload(PlanOccasion occasion, double load, bool isReplaced)
+    {
+        static PlanningInput With(double load) => new ClusterCase { Nodes = 4, Shards = 4, Threshold = 2000 }
+            .With(1, 600, 600).With(2, load, load).With(3, 50).With(4, 50).Plan();
+        var waiting = Worded.Run(With(300), new()).Plan!;
+
+        var decision = ControlStep.Decide(
+            Facts(With(load), People) with { Occasion = occasion, Open = [new(waiting.Hash, PlanState.Proposed, waiting)] });
+
+        Assert.IsType(isReplaced ? typeof(PlanDecision.Propose) : typeof(PlanDecision.Keep), decision);
+    }
+
     [Fact]
     public void A_miss_on_one_node_does_not_keep_a_policy_from_relieving_another()
     {
