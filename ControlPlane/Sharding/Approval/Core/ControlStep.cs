@@ -103,7 +103,7 @@ internal static class ControlStep
         var waiting = proposed.FindLast(open => open.Plan.Kind == Planner.Reactive
             || (open.Plan.Kind == Planner.Predictive && input.Scores.Reactive is null));
 
-        // The margin spares a person changes that they did not ask for. A severe overload would let it hide a second one.
+        // ReplaceGain is relative, so a severe overload can hide a second one. Only automatic runs need that stability.
         var options = facts.Occasion == PlanOccasion.Due ? facts.Settings.Planning : facts.Settings.Planning with { ReplaceGain = 0 };
         return input.Only is null && waiting is not null && waiting.Id != facts.Recomputed
             && StandingPlan.Stays(waiting.Plan, input.For(waiting.Basis), result, options) ? waiting : null;

@@ -93,7 +93,7 @@ public sealed class OverloadTests
             "n1 is saturated: its estimated demand is 150 % of its CPU. 11 moves (11.0 MB) lower it to 68 %.", result.Reason);
     }
 
-    // The reads of a replica, for one, get no assumed demand.
+    // No demand is assumed for a replica's reads.
     [Fact]
     public void The_load_of_a_saturated_node_is_a_lower_bound_if_no_demand_is_assumed()
     {
