@@ -71,10 +71,10 @@ internal static class ControlStep
         return lasting.Plan is null ? lasting : result with { NoPlan = NoPlan.Unpaid, IsBackingOff = PassingLoad.IsBackingOff(input) };
     }
 
-    // A dip must not withdraw a plan that a person is reading, and a short burst needs no verdict.
+    // A dip must not withdraw a plan that a person is reading, and a short burst needs no verdict. A new capacity is neither.
     private static bool IsEarly(PlanFacts facts)
     {
-        if (facts.Occasion != PlanOccasion.Due)
+        if (facts.Occasion != PlanOccasion.Due || facts.Open.Any(open => HasOtherCapacity(open, facts)))
         {
             return false;
         }
@@ -114,7 +114,7 @@ internal static class ControlStep
     private static PlanningResult? Restated(OpenPlan kept, PlanFacts facts, PlanningResult newest)
     {
         var isOld = facts.Input.Now - (kept.RestatedAt ?? kept.Plan.MadeAt) >= ReasonLasts;
-        var isOutdated = isOld || facts.Occasion != PlanOccasion.Due || HasOtherCapacity(kept, newest);
+        var isOutdated = isOld || facts.Occasion != PlanOccasion.Due || HasOtherCapacity(kept, facts);
         var mayDiffer = isOutdated || kept.PastPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
         if (facts.Input.Only is not null || !mayDiffer)
         {
@@ -133,10 +133,9 @@ internal static class ControlStep
         return isOutdated || hasOtherPeak || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution ? current : null;
     }
 
-    // A limit that is learned from throttling varies slightly.
-    private static bool HasOtherCapacity(OpenPlan kept, PlanningResult newest) => kept.Capacities
-        .Join(newest.Nodes, stated => stated.Node, node => node.Node.ToString(), (stated, node) => node.Capacity / stated.Millicores)
-        .Any(ratio => Math.Abs(ratio - 1) > PlanLimits.Margin);
+    private static bool HasOtherCapacity(OpenPlan open, PlanFacts facts) =>
+        open is { State: PlanState.Proposed, Plan.Kind: Planner.Reactive or Planner.Predictive }
+        && CapacityChange.Since(open.Capacities, facts.Input.Scores);
 
     private static PlanDecision WithoutPlan(PlanFacts facts, PlanningResult result)
     {

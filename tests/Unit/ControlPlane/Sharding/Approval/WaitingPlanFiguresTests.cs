@@ -27,6 +27,42 @@ public sealed class WaitingPlanFiguresTests
     internal void A_request_gets_it_with_current_figures(PlanOccasion occasion, double? peak) =>
         Assert.Equal(peak, RestatedPeak(occasion, Cluster(470, 1000)));
 
+    [Theory]
+    [InlineData(1000, false)]
+    [InlineData(980, false)]
+    [InlineData(920, true)]
+    [InlineData(2000, true)]
+    [InlineData(0, false)]
+    public void The_planner_is_due_when_the_scores_show_a_changed_capacity(int millicores, bool isDue)
+    {
+        var before = new PlanSignals(null, People, Cluster(300, 1000).Scores, [], EpisodeLog.Empty);
+
+        var now = before with { Scores = Cluster(300, millicores).Scores };
+
+        Assert.Equal(isDue, ControlTrigger.IsDue(before, now, TimeSpan.FromSeconds(5)));
+    }
+
+    [Fact]
+    public void Its_figures_follow_a_changed_capacity_while_the_overload_is_young()
+    {
+        var input = Cluster(450, 920);
+
+        var decision = Decide(PlanOccasion.Due, input, Overloads.Of(input.Scores));
+
+        Assert.Equal(0.98, PeakOf(decision));
+    }
+
+    [Theory]
+    [InlineData(225, 1000, typeof(PlanDecision.Wait))]
+    [InlineData(450, 2000, typeof(PlanDecision.Rest))]
+    public void It_outlasts_a_dip_but_not_a_capacity_that_ends_the_overload(double segmentLoad, int millicores, Type expected)
+    {
+        var input = Cluster(segmentLoad, millicores);
+        var episodes = Overloads.Of(input.Scores, before: Overloads.Of(Cluster(450, 1000).Scores, 120));
+
+        Assert.IsType(expected, Decide(PlanOccasion.Due, input, episodes));
+    }
+
     [Fact]
     public void A_plan_of_an_earlier_version_has_no_capacity_that_could_have_changed()
     {
@@ -36,17 +72,23 @@ public sealed class WaitingPlanFiguresTests
         Assert.Null(RestatedPeak(PlanOccasion.Due, Cluster(450, 1000), WithoutCapacities));
     }
 
-    private static double? RestatedPeak(PlanOccasion occasion, PlanningInput input, Func<PlanFindings, PlanFindings>? stored = null)
+    private static double? RestatedPeak(PlanOccasion occasion, PlanningInput input, Func<PlanFindings, PlanFindings>? stored = null) =>
+        PeakOf(Decide(occasion, input, EpisodeLog.Empty, stored));
+
+    private static double? PeakOf(PlanDecision decision) =>
+        Assert.IsType<PlanDecision.Keep>(decision).Restated is { } current ? Math.Round(current.Nodes[0].Before, 2) : null;
+
+    private static PlanDecision Decide(
+        PlanOccasion occasion, PlanningInput input, EpisodeLog episodes, Func<PlanFindings, PlanFindings>? stored = null)
     {
         var made = Worded.Run(Cluster(450, 1000), new());
         var findings = PlanFindings.Of(made, "", ClusterCase.Now);
         var waiting = new StoredPlan("abcd1234", PlanState.Proposed, 1, made.Plan!, stored?.Invoke(findings) ?? findings, null, [], []);
 
-        var decision = ControlStep.Decide(new(occasion, input, People, [waiting.AsOpen(ClusterCase.Now)], [], EpisodeLog.Empty));
-
-        return Assert.IsType<PlanDecision.Keep>(decision).Restated is { } current ? Math.Round(current.Nodes[0].Before, 2) : null;
+        return ControlStep.Decide(new(occasion, input, People, [waiting.AsOpen(ClusterCase.Now)], [], episodes));
     }
 
     private static PlanningInput Cluster(double segmentLoad, int millicores) =>
-        new ClusterCase { CpuMillicores = millicores, Threshold = 2000 }.With(1, segmentLoad, segmentLoad).With(2, 50).Plan();
+        new ClusterCase { CpuMillicores = millicores, Threshold = 2000, Use = node => new(node == 1 ? 2 * segmentLoad : 50, 0, 0, 0) }
+            .With(1, segmentLoad, segmentLoad).With(2, 50).Plan();
 }
