@@ -23,7 +23,11 @@ internal sealed record ConfigurationChange(ConfigurationAction Action, string Se
 
 /// <summary>The result of applying a configuration file.</summary>
 /// <param name="Applied">False after a dry run, and if there was no difference.</param>
-internal sealed record ConfigurationResult(bool Applied, IReadOnlyList<ConfigurationChange> Changes);
+internal sealed record ConfigurationResult(bool Applied, IReadOnlyList<ConfigurationChange> Changes)
+{
+    /// <summary>Entries that are valid, but have no effect on this cluster.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
 
 /// <summary>The stored state as a configuration file.</summary>
 /// <param name="File">YAML, without secrets.</param>

@@ -40,7 +40,10 @@ internal sealed class ConfigApplier(
             var (state, eventRows, webhookRows) = await ReadAsync(db, cancellation);
             var limits = new ConfigurationLimits(settings.Start.Values, calendar.SegmentCount, options.MaxWebhooks, fleet.State);
             var plan = ConfigurationPlan.Of(file, state, limits, request.Prune == true);
-            result = new ConfigurationResult(plan.Changes.Count > 0 && request.DryRun != true, plan.Changes);
+            result = new ConfigurationResult(plan.Changes.Count > 0 && request.DryRun != true, plan.Changes)
+            {
+                Warnings = ServerWarnings.Of(plan.Settings.Servers, fleet.State, fleet.Capabilities),
+            };
             if (!result.Applied)
             {
                 return null;

@@ -56,6 +56,10 @@ internal sealed partial class ConfigurationWatcher(
                 var result = await desk.ApplyAsync(request, "system", cancellation);
                 applied = text;
                 LogApplied(log, options.Config, result.Changes.Count);
+                foreach (var warning in result.Warnings)
+                {
+                    LogWarning(log, options.Config, warning);
+                }
             }
 
             status.Alerts = [];
@@ -85,6 +89,9 @@ internal sealed partial class ConfigurationWatcher(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Applied {Path}; changes: {Count}")]
     private static partial void LogApplied(ILogger logger, string path, int count);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Path}: {Warning}")]
+    private static partial void LogWarning(ILogger logger, string path, string warning);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Title}. {Detail}")]
     private static partial void LogRefused(ILogger logger, string title, string detail);

@@ -73,5 +73,9 @@ internal static class ApplyCommand
 
         var count = Show.Of(result.Changes.Count, "change");
         print.Line(result.Applied ? $"Applied {count}." : result.Changes.Count > 0 ? $"Dry run: {count} not applied." : "No changes.");
+        foreach (var warning in result.Warnings)
+        {
+            print.Note($"Warning: {warning}");
+        }
     }
 }

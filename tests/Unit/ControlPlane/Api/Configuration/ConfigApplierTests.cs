@@ -44,6 +44,23 @@ public sealed class ConfigApplierTests : IDisposable
         Assert.DoesNotContain("secret-path", string.Concat(first.Changes) + string.Concat(Rows(db => db.Audit).Select(row => row.Detail)));
     }
 
+    [Theory]
+    [InlineData(false, "*", "servers has no effect on ShardConsole's own nodes")]
+    [InlineData(true, "10.0.0.1:637", "servers \"10.0.0.1:637\" matches no server")]
+    [InlineData(true, "10.0.0.*", null)]
+    [InlineData(true, "cache-1", null)]
+    public async Task A_server_entry_without_effect_is_stored_with_a_warning(bool hasPrimaries, string name, string? warning)
+    {
+        world.Fleet.Capabilities = world.Fleet.Capabilities with { HasPrimaries = hasPrimaries };
+        var server = world.Fleet.State.Nodes[0] with { Aliases = ["10.0.0.1:6379", "cache-1:6379"] };
+        world.Fleet.State = world.Fleet.State with { Nodes = [server] };
+
+        var result = await ApplyAsync($"servers:\n  - {{name: \"{name}\", cpuMillicores: 100}}");
+
+        Assert.Equal(name, Assert.Single(Settings.Servers).Name);
+        Assert.Equal(warning, result.Warnings.SingleOrDefault()?.Split(". ")[0]);
+    }
+
     [Fact]
     public async Task A_break_of_nine_days_is_one_entry()
     {
