@@ -90,5 +90,6 @@ internal static class NodeEndpoints
     private static ShardId? ShardOf(string name) =>
         name.StartsWith("s-", StringComparison.Ordinal) && ShardId.TryParse(name, out var id) ? id : null;
 
-    private static IResult NoSuchNode(string name) => Refusals.NotFound($"There is no node {name}. GET /api/v1/nodes lists their names.");
+    private static IResult NoSuchNode(string name) =>
+        Refusals.NotFound($"There is no node {name}. \"shardconsole nodes\" and GET /api/v1/nodes list their names.");
 }

@@ -94,7 +94,7 @@ internal static class PlanEndpoints
             case "past":
                 return s => s is not (PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running);
             default:
-                var one = check.Word("state", state, PlanState.Proposed);
+                var one = check.Word("state", state, PlanState.Proposed, "all", "waiting", "going", "past");
                 return s => s == one;
         }
     }

@@ -59,7 +59,8 @@ internal sealed class RequestCheck
     }
 
     /// <summary>A word of an enumeration, in any case, or <paramref name="otherwise"/> where it is left out.</summary>
-    public T Word<T>(string field, string? text, T otherwise)
+    /// <remarks>A refusal also lists <paramref name="otherWords"/>, which the caller has already handled.</remarks>
+    public T Word<T>(string field, string? text, T otherwise, params string[] otherWords)
         where T : struct, Enum
     {
         if (string.IsNullOrEmpty(text))
@@ -72,7 +73,8 @@ internal sealed class RequestCheck
             return value;
         }
 
-        Add(field, $"\"{text}\" is not one of {string.Join(", ", Enum.GetNames<T>().Select(n => char.ToLowerInvariant(n[0]) + n[1..]))}.");
+        var words = otherWords.Concat(Enum.GetNames<T>().Select(n => char.ToLowerInvariant(n[0]) + n[1..]));
+        Add(field, $"\"{text}\" is not one of {string.Join(", ", words)}.");
         return otherwise;
     }
 

@@ -230,6 +230,11 @@ internal sealed class PlanDesk(
     private async Task<Outcome> ConflictAsync(StoredPlan seen, PlanState to, CancellationToken cancellation)
     {
         var plan = await plans.FindAsync(seen.Id, cancellation) ?? seen;
+        if (plan is { State: PlanState.Expired, Findings.ReplacedBy: { } next })
+        {
+            return new Outcome("conflict", $"Plan {plan.Id[..4]} was replaced by plan {next[..4]}. Review that one.", plan.Id);
+        }
+
         return plan.State == PlanState.Stale ? new Outcome("stale", $"Plan {plan.Id[..4]} is Stale: {plan.Log[^1].Reason}. Recompute it, or make a new plan.", plan.Id)
             : new Outcome("conflict", $"Plan {plan.Id[..4]} {(plan.State == to && to != PlanState.Scheduled ? $"is already {to}" : PlanStates.MayFollow(plan.State, to) ? "has changed; reload it and try again" : $"is {plan.State} and cannot become {to}")}.", plan.Id);
     }

@@ -140,9 +140,11 @@ internal static class MoveReview
         var steps = without.Model.Field.StepCount;
         var source = without.Model.SourcesOf(change).MaxBy(subject => without.Peak(subject, steps) / subject.Limit)!;
         var peak = $"{Words.Figure(source, without.Peak(source, steps))} ({Words.Limit(source)})";
+        var isFollower = source.IsNode && !change.IsTransfer && source.Owner != without.Model.Leaders[change.From];
+        var name = isFollower ? $"{source.Name}, the busiest replica of its shard," : source.Name;
         return without.Peak(source, steps) > source.Limit
             ? $"it no longer relieves {source.Name}, which may reach {peak}"
-            : $"{source.Name} is now predicted to reach at most {peak}";
+            : $"{name} is now predicted to reach at most {peak}";
     }
 
     private static string WhyHarmful(Valuation after, Unit unit)

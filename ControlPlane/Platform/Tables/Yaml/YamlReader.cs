@@ -88,10 +88,11 @@ internal sealed class YamlReader
             case YamlWord word:
                 return word.Words.Contains(text) ? text : throw Error(at, path, $"{shown} is not one of {string.Join(", ", word.Words)}");
             case YamlNumber number:
+                var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
                 return ReadNumber(text, number) ?? throw Error(at, path, string.Create(
                     CultureInfo.InvariantCulture,
                     $"{shown} is not a {(number.IsWhole ? "whole " : "")}number in {number.Min}..{number.Max}; "
-                    + $"write it without a unit or a comma"));
+                    + $"{(isNumber ? "write one in that range" : "write it without a unit or a comma")}"));
             case YamlText rule when text.Length < rule.MinLength || text.Length > rule.MaxLength:
                 throw Error(at, path, $"the text has {text.Length} characters; use {rule.MinLength} to {rule.MaxLength}");
             case YamlText { Pattern: var (regex, example) } when !Regex.IsMatch(text, regex, RegexOptions.ECMAScript):

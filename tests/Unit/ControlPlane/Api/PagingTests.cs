@@ -123,6 +123,14 @@ public sealed class PagingTests(ApiServer server) : IClassFixture<ApiServer>
     public async Task What_is_no_page_is_refused_by_field(string path, string field) => Assert.Equal([field], (await server.SendAsync("GET", path)).Fields);
 
     [Fact]
+    public async Task A_misspelt_plan_state_is_refused_with_the_groups_of_states_too()
+    {
+        var refusal = (await server.SendAsync("GET", "/api/v1/plans?state=wating")).Body.ToString();
+
+        Assert.Contains("is not one of all, waiting, going, past, proposed, ", refusal);
+    }
+
+    [Fact]
     public async Task A_cursor_of_another_list_is_refused_and_goes_with_no_offset()
     {
         var cursor = PageCursor.Of("plans", 1, "x");

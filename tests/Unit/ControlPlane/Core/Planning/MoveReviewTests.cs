@@ -28,6 +28,19 @@ public sealed class MoveReviewTests
     }
 
     [Fact]
+    public void A_needless_move_says_why_it_names_a_follower_of_its_shard()
+    {
+        static PlanningInput With(double load) =>
+            new ClusterCase { Nodes = 3, Shards = 3, Replication = 3, FollowerRatio = 0.1, Threshold = 2000 }
+                .With(1, load, load).With(2, 500).With(3, 10).Plan();
+        var plan = Worded.Run(With(450) with { Pinned = new HashSet<SegmentId> { new(2) } }, Options).Plan!;
+
+        var objections = MoveReview.Of(With(100), Options, plan, All(plan), PlanBasis.Forecast);
+
+        Assert.StartsWith("n2, the busiest replica of its shard, is now predicted", Assert.Single(objections).Value.Reason);
+    }
+
+    [Fact]
     public void Just_below_the_limit_a_plan_keeps_the_move_that_restores_its_headroom() => Assert.Single(Look(Cluster(25, 20, 30, 22).Plan()));
 
     [Fact]

@@ -246,6 +246,18 @@ public sealed class PlanDeskTests : IDisposable
     }
 
     [Fact]
+    public async Task The_refusal_of_a_replaced_plan_names_its_successor()
+    {
+        var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
+        var next = await world.ProposeAsync(PlanWorld.Of("two", 1));
+
+        var outcome = await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default);
+
+        Assert.Equal(
+            ("conflict", $"Plan {plan.Id[..4]} was replaced by plan {next.Id[..4]}. Review that one."), (outcome.Code, outcome.Detail));
+    }
+
+    [Fact]
     public async Task That_the_cluster_is_too_small_is_told_also_where_there_is_nothing_to_do()
     {
         var findings = new PlanFindings(0, null, null, 0, 0, 1, null, null, [], [], "") { Sizing = "Too small: add 1." };
