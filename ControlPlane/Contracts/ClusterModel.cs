@@ -143,6 +143,9 @@ internal sealed record NodeRow(
     /// <summary>Which parts of the capacity the node has measured; null if none.</summary>
     public string? CapacityNote { get; init; }
 
+    /// <inheritdoc cref="Fleet.FleetNode.Aliases"/>
+    internal IReadOnlyList<string> Aliases { get; init; } = [];
+
     internal bool IsPrimary => Role == "primary";
 }
 

@@ -28,6 +28,25 @@ public sealed class ServerTests : ConsoleContext
         Assert.Contains("server \"*\": added", TextOf(page), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("cache-*", "6")]
+    [InlineData("db-*", "0")]
+    public async Task An_entry_counts_the_servers_that_it_matches_by_any_address(string pattern, string matches)
+    {
+        Cluster.Shape = Servers.Shape;
+        Cluster.ShapeNode = node => node with { Aliases = [node.Address, $"cache-{node.Name}:6379"] };
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=servers");
+        var (dialogs, page) = (Render<MudDialogProvider>(), RenderAs<SettingsPage>("administrator"));
+
+        var adding = page.Find("#servers .btn").ClickAsync(new());
+        dialogs.WaitForElement("input[placeholder='10.0.1.*']").Input(pattern);
+        dialogs.Find("input[inputmode=numeric]").Input("500");
+        await dialogs.Find(".btn.filled").ClickAsync(new());
+        await adding;
+
+        Assert.Equal(matches, page.Find("#servers td.num").TextContent);
+    }
+
     [Fact]
     public void A_hostile_key_name_stays_text()
     {

@@ -38,6 +38,7 @@ internal static class NodeRows
             Role = isPrimary ? "primary" : row.Follows.Count > 0 ? "replica" : "unknown",
             ReplicaOf = isPrimary || row.Follows.Count == 0 ? null : state.Find(state.LeaderOf(row.Follows[0]))?.Member.Name,
             ServerId = node.ServerId,
+            Aliases = node.Aliases,
             Address = host.Contains(':', StringComparison.Ordinal) && !host.StartsWith('[') ? $"[{host}]{row.Address[host.Length..]}" : row.Address,
             Dimensions = [.. row.Dimensions.Select(d => d.Name == "disk" ? new DimensionUse(d.Name, double.NaN, double.NaN, null, double.NaN, d.ComfortZone) : d)],
         };

@@ -25,13 +25,13 @@ internal static class ControlTrigger
             || (before is not null && Keeping(before.Scores).Except(Keeping(scores)).Any());
 
         // A stated limit reaches the scores only with the next poll, which is after the run for the new settings.
-        var isResized = before is not null && CapacityChange.Between(before.Scores, scores);
+        var hasNewCapacity = before is not null && CapacityChange.Between(before.Scores, scores);
 
         // People could not follow a plan a minute, so only a policy gets one for an overload that lasts.
         var lasts = scores.IsOverNow && values.AutoApply && values.Policies.Any(policy => policy.Enabled)
             && !(sinceLastRun?.TotalSeconds < now.Settings.Planning.LookSeconds);
         var hasEnded = before is { Scores.IsOverNow: true } && !scores.IsOverNow;
-        return hasNewInput || isCorrected || isReleased || isResized || lasts || hasEnded;
+        return hasNewInput || isCorrected || isReleased || hasNewCapacity || lasts || hasEnded;
     }
 
     private static IEnumerable<NodeId> Keeping(ScoreBoard scores) => scores.Members.Where(m => m.KeepsSlots).Select(m => m.Member.Id);

@@ -36,6 +36,15 @@ public sealed class ApplyCommandTests(ApiServer server) : IClassFixture<ApiServe
         Assert.Equal(ExitCodes.Usage, (await Administrator.RunAsync("apply", "--export", "--prune")).ExitCode);
     }
 
+    [Fact]
+    public async Task A_warning_goes_to_standard_error()
+    {
+        var run = await Administrator.RunAsync("apply", "-f", Write("servers: [{name: n1, cpuMillicores: 100}]"), "--dry-run");
+
+        Assert.Equal(ExitCodes.Differs, run.ExitCode);
+        Assert.StartsWith("Warning: servers has no effect on ShardConsole's own nodes.", run.Error);
+    }
+
     private string Write(string text)
     {
         var path = Path.Combine(server.World.Database.Folder.Path, Path.GetRandomFileName());

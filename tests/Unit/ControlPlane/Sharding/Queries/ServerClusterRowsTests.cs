@@ -46,6 +46,7 @@ public sealed class ServerClusterRowsTests
             Member = second.Member with { Addresses = second.Member.Addresses with { Host = "::1", ClientPort = 7001 } },
             Replicas = [],
             ServerId = new string('a', 40),
+            Aliases = ["cache-2:7001"],
         };
         var map = state.Map with { Shards = [state.Map.Shards[0]], Owners = [.. state.Map.Owners.Select(_ => Reports.S1)] };
 
@@ -53,6 +54,7 @@ public sealed class ServerClusterRowsTests
 
         Assert.Equal([("primary", null, 16_384), ("replica", "n1", 0)], rows.Select(row => (row.Role, row.ReplicaOf, row.SlotCount)));
         Assert.Equal(("[::1]:7001", replica.ServerId), (rows[1].Address, rows[1].ServerId));
+        Assert.Equal(replica.Aliases, rows[1].Aliases);
         Assert.True(double.IsNaN(rows[0].Dimensions.Single(d => d.Name == "disk").Now));
     }
 
