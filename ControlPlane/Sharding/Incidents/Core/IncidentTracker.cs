@@ -234,7 +234,19 @@ internal sealed class IncidentTracker
             Silenced = isSilenced,
             Cause = cause,
             Progress = timer.Condition.Progress,
-            GoneAt = !timer.IsResumed && timer.Gone >= ConditionRule.OutageHold ? timer.SeenAt : null,
+            GoneAt = GoneAtOf(condition, timer),
         };
+    }
+
+    // After a restart, the first polls may miss a condition that still holds. Plans are stored, so their absence is certain.
+    private static DateTimeOffset? GoneAtOf(IncidentCondition stored, ConditionTimer timer)
+    {
+        if (timer.IsResumed && stored.GoneAt is not null)
+        {
+            return stored.GoneAt;
+        }
+
+        var isKnown = !timer.IsResumed || timer.Condition.Rule == ConditionTable.PlanWaiting;
+        return isKnown && timer.Gone >= ConditionRule.OutageHold ? timer.SeenAt : null;
     }
 }

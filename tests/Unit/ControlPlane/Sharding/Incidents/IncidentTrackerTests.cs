@@ -358,6 +358,23 @@ public sealed class IncidentTrackerTests
         Assert.Equal(("A plan was waiting for an operator", lastSeen), (Only.Title, Only.OverAt));
     }
 
+    [Theory]
+    [InlineData(30, 1)]
+    [InlineData(0, 3)]
+    public void A_plan_that_has_gone_asks_for_no_approval_after_a_restart(int secondsGone, int polls)
+    {
+        Run(120, ConditionTable.PlanWaiting.On("", "Plan aaaa needs approval", ""));
+        Run(secondsGone);
+        var restarted = new IncidentTracker(tracker.Incidents, 1, seen.Now);
+
+        for (var poll = 0; poll < polls; poll++)
+        {
+            restarted.Observe(seen = seen with { Now = seen.Now.AddSeconds(5), Elapsed = TimeSpan.FromSeconds(5), Conditions = [] });
+        }
+
+        Assert.Equal("A plan was waiting for an operator", Assert.Single(restarted.Open).Title);
+    }
+
     [Fact]
     public void A_waiting_plan_blames_no_work_of_a_server_and_shades_no_chart()
     {
