@@ -122,7 +122,7 @@ internal sealed record StoredPlan(
     {
         Basis = Findings.Basis ?? PlanBasis.Forecast,
         IsPrecaution = IsPrecaution,
-        PastPeak = IsForPast ? Findings.Causes[0].Before : null,
+        ObservedPeak = Findings.Causes is [{ Basis: not FindingBasis.Forecast } main, ..] ? main.Before : null,
         RestatedAt = Findings.Restated?.At,
         Capacities = [.. Findings.Nodes.Where(node => node.Capacity > 0).Select(node => (node.Node, node.Capacity))],
     };

@@ -110,12 +110,12 @@ internal static class ControlStep
     }
 
     // A standing plan keeps its moves, but must not call an overload due that has ended, nor one past that is due.
-    // An import can change the past at any time.
+    // An import can change the past at any time, and a measured peak may have been a short spike.
     private static PlanningResult? Restated(OpenPlan kept, PlanFacts facts, PlanningResult newest)
     {
         var isOld = facts.Input.Now - (kept.RestatedAt ?? kept.Plan.MadeAt) >= ReasonLasts;
         var isOutdated = isOld || facts.Occasion != PlanOccasion.Due || HasOtherCapacity(kept, facts);
-        var mayDiffer = isOutdated || kept.PastPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
+        var mayDiffer = isOutdated || kept.ObservedPeak is not null || PlanFinding.IsPrecaution(newest.Findings) != kept.IsPrecaution;
         if (facts.Input.Only is not null || !mayDiffer)
         {
             return null;
@@ -128,8 +128,8 @@ internal static class ControlStep
             return null;
         }
 
-        var hasOtherPeak = kept.PastPeak is { } peak && main.Basis == FindingBasis.History
-            && Math.Abs(main.Before - peak) > PlanLimits.Far * peak;
+        var isComparable = !kept.IsPrecaution || main.Basis == FindingBasis.History;
+        var hasOtherPeak = isComparable && kept.ObservedPeak is { } peak && Math.Abs(main.Before - peak) > PlanLimits.Far * peak;
         return isOutdated || hasOtherPeak || PlanFinding.IsPrecaution(current.Findings) != kept.IsPrecaution ? current : null;
     }
 

@@ -16,8 +16,8 @@ internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDe
     /// <summary>Its reason is an overload of the last days.</summary>
     public bool IsPrecaution { get; init; }
 
-    /// <summary>The peak of the last days that its reason states; null if it has another reason.</summary>
-    public double? PastPeak { get; init; }
+    /// <summary>The measured or past peak that its reason states; null if its reason is a prediction.</summary>
+    public double? ObservedPeak { get; init; }
 
     /// <summary>When its reason was last rewritten; null if it never was.</summary>
     public DateTimeOffset? RestatedAt { get; init; }

@@ -63,6 +63,18 @@ public sealed class WaitingPlanFiguresTests
         Assert.IsType(expected, Decide(PlanOccasion.Due, input, episodes));
     }
 
+    [Theory]
+    [InlineData(FindingBasis.Measured, 1.48, 0.9)]
+    [InlineData(FindingBasis.Measured, 0.95, null)]
+    [InlineData(FindingBasis.Forecast, 1.48, null)]
+    internal void A_measured_peak_that_is_far_off_is_restated(FindingBasis basis, double stated, double? peak)
+    {
+        PlanFindings Stating(PlanFindings findings) =>
+            findings with { Causes = [findings.Causes[0] with { Basis = basis, Before = stated }] };
+
+        Assert.Equal(peak, RestatedPeak(PlanOccasion.Due, Cluster(450, 1000), Stating));
+    }
+
     [Fact]
     public void A_plan_of_an_earlier_version_has_no_capacity_that_could_have_changed()
     {
