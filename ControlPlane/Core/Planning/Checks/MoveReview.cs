@@ -143,7 +143,7 @@ internal static class MoveReview
         var isFollower = source.IsNode && !change.IsTransfer && source.Owner != without.Model.Leaders[change.From];
         var name = isFollower ? $"{source.Name}, the busiest replica of its shard," : source.Name;
         return without.Peak(source, steps) > source.Limit
-            ? $"it no longer relieves {source.Name}, which may reach {peak}"
+            ? $"it now gains too little for {source.Name}, which may reach {peak}"
             : $"{name} is now predicted to reach at most {peak}";
     }
 

@@ -48,7 +48,7 @@ internal sealed class PlanReasons(ClusterTerms terms)
         return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
             : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]
             : Peaks(proposed.Label, spot, planned) is var latest && latest == proposed ? [proposed]
-            : [latest, proposed with { Label = "When proposed" }];
+            : [latest, proposed with { Label = "As planned" }];
     }
 
     private static string Prediction(PlanSummary plan, PlanHotSpot spot, string limit)
