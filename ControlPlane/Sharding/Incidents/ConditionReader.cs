@@ -98,6 +98,12 @@ internal sealed partial class ConditionReader(
             return true;
         }
 
+        // Proposed plans are stored. Only the lateness of an approved plan needs a forecast.
+        if (condition.Rule == ConditionTable.PlanWaiting && !known.Any(plan => PlanStates.Going.Contains(plan.State)))
+        {
+            return false;
+        }
+
         var needsPast = condition.Group != CauseGroup.Availability || NeedPast.Contains(condition.Rule);
         return needsPast && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
     }
