@@ -143,7 +143,7 @@ internal sealed record NodeRow(
     /// <summary>Which parts of the capacity the node has measured; null if none.</summary>
     public string? CapacityNote { get; init; }
 
-    /// <inheritdoc cref="Fleet.FleetNode.Aliases"/>
+    /// <summary>Every "host:port" of a Valkey or Redis server.</summary>
     internal IReadOnlyList<string> Aliases { get; init; } = [];
 
     internal bool IsPrimary => Role == "primary";
