@@ -57,7 +57,8 @@ internal sealed class PlanCheck(
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
         // Measured load changes with every poll. The rollout judges such a plan by whether it still helps.
-        var peaks = board is not null && !plan.IsForMeasuredLoad && !scores.HasRestoredForecast
+        var isMeasured = plan.IsForMeasuredLoad || plan.Findings.Restated is { WasMeasured: true };
+        var peaks = board is not null && !isMeasured && !scores.HasRestoredForecast
             && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive)
             && !await IsUsefulAsync(plan, board, underWay, cancellation) ? PlanPreconditionCheck.ShardPeaks(board, [.. MovedSince(board), .. underWay]) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();

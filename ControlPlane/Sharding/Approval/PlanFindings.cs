@@ -124,6 +124,9 @@ internal sealed record PlanFindings(
     /// <summary>Null until the plan starts, and if it promises no CPU load.</summary>
     public PromiseState? Promise { get; init; }
 
+    /// <summary>The main finding is an overload that no forecast showed, or a saturated node.</summary>
+    internal bool IsMeasured => Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
+
     /// <summary>The same with what the cluster says about a plan's slots and servers. CPU figures from key counts are left out.</summary>
     public PlanFindings In(FleetState state, Plan plan)
     {
@@ -144,7 +147,7 @@ internal sealed record PlanFindings(
         var found = Of(current, PolicyVerdict, now);
         return Doubts is { IsLoadGuessed: true } ? this : this with
         {
-            Restated = new(now, current.Reason),
+            Restated = new(now, current.Reason) { WasMeasured = Restated?.WasMeasured ?? IsMeasured },
             Headline = found.Headline,
             Causes = found.Causes,
             CrossesAt = found.CrossesAt,
@@ -204,7 +207,11 @@ internal sealed record PlanFindings(
 }
 
 /// <summary>A newer reason for a plan's unchanged moves.</summary>
-internal sealed record Restatement(DateTimeOffset At, string Reason);
+internal sealed record Restatement(DateTimeOffset At, string Reason)
+{
+    /// <summary>The plan was made for measured load, so the peaks in its preconditions are no forecast.</summary>
+    public bool WasMeasured { get; init; }
+}
 
 /// <summary>Predicted peak of a shard, and the sharding threshold at that time, in millicores.</summary>
 internal sealed record ShardFinding(ShardId Shard, double Before, double? After, double Threshold);

@@ -29,9 +29,8 @@ internal sealed record StoredPlan(
 
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
-    /// <summary>Its main finding is an overload that no forecast showed, or a saturated node.</summary>
-    public bool IsForMeasuredLoad => Plan.Kind is Planner.Predictive or Planner.Reactive
-        && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
+    /// <inheritdoc cref="PlanFindings.IsMeasured"/>
+    public bool IsForMeasuredLoad => Plan.Kind is Planner.Predictive or Planner.Reactive && Findings.IsMeasured;
 
     /// <summary>It guards against overloads of the last days or against a risk, and none is predicted.</summary>
     public bool IsPrecaution => PlanFinding.IsPrecaution(Findings.Causes);
