@@ -13,9 +13,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Live;
 public abstract partial class LiveComponent : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource gone = new();
-    private ITimer? timer;
-    private int scheduled;
-    private long lastLoad;
+    private RefreshTimer? timer;
     private bool loading;
     private bool again;
     private FleetCapabilities? capabilities;
@@ -88,7 +86,7 @@ public abstract partial class LiveComponent : ComponentBase, IDisposable
             CanOperate = IsAdministrator || user.IsInRole("operator");
         }
 
-        timer = Time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer = new RefreshTimer(Time, () => Throttle, RefreshAsync);
         Queries.Changed += OnChanged;
         Live.Changed += OnLiveChanged;
         await ReloadAsync();
@@ -123,7 +121,6 @@ public abstract partial class LiveComponent : ComponentBase, IDisposable
     {
         try
         {
-            lastLoad = Time.GetTimestamp();
             await LoadAsync(gone.Token);
             LoadedAt = Queries.Summary().Now;
             Loaded = true;
@@ -151,27 +148,16 @@ public abstract partial class LiveComponent : ComponentBase, IDisposable
     private static partial void LoadFailed(ILogger logger, string part, Exception error);
 
     /// <summary>Something that is shown has changed: it is loaded again when its time has come.</summary>
-    private protected void OnChanged()
-    {
-        // Only the first change of a period arms the timer; the load that follows sees all of them.
-        if (gone.IsCancellationRequested || Interlocked.Exchange(ref scheduled, 1) == 1)
-        {
-            return;
-        }
+    private protected void OnChanged() => timer?.Request();
 
-        var due = Throttle - Time.GetElapsedTime(lastLoad);
-        timer?.Change(due > TimeSpan.Zero ? due : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
-    }
-
-    private void OnTimer()
+    private Task RefreshAsync()
     {
-        Volatile.Write(ref scheduled, 0);
         if (gone.IsCancellationRequested || Live.PausedAt is not null || (Live.Hidden && !FollowsHidden))
         {
-            return;
+            return Task.CompletedTask;
         }
 
-        _ = InvokeAsync(async () =>
+        return InvokeAsync(async () =>
         {
             await ReloadAsync();
             StateHasChanged();

@@ -15,7 +15,15 @@ internal sealed class FakeWhatIf(DateTimeOffset now) : IWhatIfDesk
 
     public Outcome Answer { get; set; } = new(null, "", "r1");
 
-    public IReadOnlyList<WhatIfRun> List() => Runs;
+    public int Reads { get; private set; }
+
+    public IReadOnlyList<WhatIfRun> List()
+    {
+        Reads++;
+        return Runs;
+    }
+
+    public void RaiseChanged() => Changed?.Invoke();
 
     public WhatIfRun? Find(string id) => Runs.Find(r => r.Id == id);
 

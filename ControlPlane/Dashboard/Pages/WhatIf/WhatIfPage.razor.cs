@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Components;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Live;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.WhatIf;
 
@@ -22,6 +23,7 @@ public sealed partial class WhatIfPage
     private string? cancelled;
     private bool comparing;
     private bool filled;
+    private RefreshTimer? progress;
 
     /// <summary>A plan whose moves are replayed too; null: none.</summary>
     [Parameter]
@@ -45,6 +47,7 @@ public sealed partial class WhatIfPage
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()
     {
+        progress = new RefreshTimer(Time, () => TimeSpan.Zero, ShowProgressAsync);
         Desk.Changed += OnDesk;
         await base.OnInitializedAsync();
     }
@@ -119,7 +122,9 @@ public sealed partial class WhatIfPage
         problem = outcome.Done ? null : outcome.Detail;
     }
 
-    private void OnDesk() => _ = InvokeAsync(() =>
+    private void OnDesk() => progress?.Request();
+
+    private Task ShowProgressAsync() => InvokeAsync(() =>
     {
         Take();
         StateHasChanged();
@@ -169,6 +174,7 @@ public sealed partial class WhatIfPage
     protected override void Dispose(bool disposing)
     {
         Desk.Changed -= OnDesk;
+        progress?.Dispose();
         base.Dispose(disposing);
     }
 }
