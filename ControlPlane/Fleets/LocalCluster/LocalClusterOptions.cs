@@ -17,7 +17,7 @@ internal sealed class LocalClusterOptions
 
     /// <summary>
     /// Node i uses this port plus i for clients, and 100, 200 and 300 more for peers, gossip and admin. 0 picks free ports and stores
-    /// them.
+    /// them. The Valkey demo uses 100 more for the cluster bus, and 0 by default.
     /// </summary>
     public int BasePort { get; set; } = 7000;
 
