@@ -39,7 +39,7 @@ if (RecoverCommand.TryRun(args, Console.Out, Console.Error) is { } recovered)
     return recovered;
 }
 
-if (NodeSettings.TryLoad(Console.Error) is not var (builder, warnings))
+if (NodeSettings.TryLoad(Console.Error) is not var (builder, unknownSettings))
 {
     return StartupException.ExitCode;
 }
@@ -53,13 +53,15 @@ if (start.Answer is { } answer)
 try
 {
     var options = start.Options;
-    var problems = start.Problems.ToList();
+    ClientPassword.Unify(options, builder.Configuration);
+    List<string> problems = [.. unknownSettings, .. start.Problems, .. NodeExposure.Problems(options)];
     var failpoints = FailpointRule.Parse(Environment.GetEnvironmentVariable("SHARDCONSOLE_FAILPOINT") ?? "", problems);
     NodeStartup.ThrowOn(problems);
     builder.Logging.UseConsoleLog(options.LogFormat, builder.Configuration);
     Failpoint.Arm(failpoints);
     Probe.Attached = ProcessProbe.Open(Environment.GetEnvironmentVariable(ProcessProbe.Variable), options.Data, TimeProvider.System);
     RecoveryFence.ThrowIfSet(options.Data);
+    DivergenceFence.ThrowIfSet(options.Data);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
     Rejoin.SetAside(options);
 
@@ -69,6 +71,7 @@ try
     var asked = await KeyRequest.MaybeAsync(options, TimeProvider.System);
     var key = ClusterKey.Load(options);
     using var store = NodeRegistration.OpenStore(options);
+    NodeStartup.ThrowOn([.. NodeExposure.BootstrapProblems(options, isMember: store.Identity.ClusterId.Length > 0)]);
     KeyFingerprint.Check(options, key, store.Identity.ClusterId.Length > 0);
     var seen = await TwinCheck.ThrowIfThereIsOneAsync(GossipOptions.From(options, store.Identity.Node, store.Identity.ClusterId, key), GenesisStore.Read(store));
     builder.Services.AddSingleton(LifeMark.Begin(options.Data, seen, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
@@ -123,7 +126,6 @@ try
     });
 
     await using var node = builder.Build();
-    ConsoleLog.Warn(node.Logger, warnings);
     NodeStartup.MaybeSay(node.Logger, asked);
     node.UseAdminRefusals();
     node.MapAdmin();

@@ -21,4 +21,5 @@ VOLUME /data
 # Console; a node's client, peer, gossip and admin ports.
 EXPOSE 5080 7001 7101 7201 7201/udp 7301
 ENTRYPOINT ["shardconsole"]
+# Add a certificate, or accept clear text: see docs/operations/install.md.
 CMD ["--bind=0.0.0.0", "--data=/data/control-plane"]

@@ -1,4 +1,5 @@
-# Three nodes and a control plane. Create secrets/cluster.key and secrets/node.env (the client password) first: see docs/operations/install.md.
+# Three nodes and a control plane. Create the cluster key, the certificate and secrets/node.env (the client password) first:
+# see docs/operations/install.md.
 
 x-service: &service
   image: shardconsole
@@ -9,7 +10,7 @@ x-service: &service
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
-  secrets: [cluster-key]
+  secrets: [cluster-key, tls.crt, tls.key, ca.crt]
 
 services:
   control-plane:
@@ -20,6 +21,9 @@ services:
       - --local-nodes=0
       - --seed-admin=node-1:7301,node-2:7301,node-3:7301
       - --cluster-key-file=/run/secrets/cluster-key
+      - --tls-certificate=/run/secrets/tls.crt
+      - --tls-key=/run/secrets/tls.key
+      - --node-ca=/run/secrets/ca.crt
     ports: ["127.0.0.1:5080:5080"]
     volumes: ["control-plane:/data"]
 
@@ -35,7 +39,11 @@ services:
       - --seed=node-3:7201
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
-      - --control-plane=http://control-plane:5080
+      - --tls-certificate=/run/secrets/tls.crt
+      - --tls-key=/run/secrets/tls.key
+      - --tls-ca=/run/secrets/ca.crt
+      - --control-plane-certificate=/run/secrets/ca.crt
+      - --control-plane=https://control-plane:5080
     env_file: [secrets/node.env]
     volumes: ["node-1:/data"]
 
@@ -51,7 +59,11 @@ services:
       - --seed=node-3:7201
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
-      - --control-plane=http://control-plane:5080
+      - --tls-certificate=/run/secrets/tls.crt
+      - --tls-key=/run/secrets/tls.key
+      - --tls-ca=/run/secrets/ca.crt
+      - --control-plane-certificate=/run/secrets/ca.crt
+      - --control-plane=https://control-plane:5080
     env_file: [secrets/node.env]
     volumes: ["node-2:/data"]
 
@@ -67,13 +79,23 @@ services:
       - --seed=node-2:7201
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
-      - --control-plane=http://control-plane:5080
+      - --tls-certificate=/run/secrets/tls.crt
+      - --tls-key=/run/secrets/tls.key
+      - --tls-ca=/run/secrets/ca.crt
+      - --control-plane-certificate=/run/secrets/ca.crt
+      - --control-plane=https://control-plane:5080
     env_file: [secrets/node.env]
     volumes: ["node-3:/data"]
 
 secrets:
   cluster-key:
     file: secrets/cluster.key
+  tls.crt:
+    file: secrets/tls.crt
+  tls.key:
+    file: secrets/tls.key
+  ca.crt:
+    file: secrets/ca.crt
 
 volumes:
   control-plane:

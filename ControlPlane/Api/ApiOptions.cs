@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Api;
 
 /// <summary>Limits of the REST API and the hub. Durations are real time.</summary>
@@ -6,46 +8,60 @@ internal sealed class ApiOptions
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Api";
 
-    /// <summary>Sustained rate limit per authenticated caller, 1..100000.</summary>
+    /// <summary>Sustained rate limit per authenticated caller.</summary>
+    [Range(1, 100_000)]
     public int RequestsPerSecond { get; set; } = 100;
 
-    /// <summary>Burst size per authenticated caller, 1..100000.</summary>
+    /// <summary>Burst size per authenticated caller.</summary>
+    [Range(1, 100_000)]
     public int RequestBurst { get; set; } = 500;
 
-    /// <summary>Sustained rate limit per unauthenticated address, including sign-ins, 1..100000.</summary>
+    /// <summary>Sustained rate limit per unauthenticated address, including sign-ins.</summary>
+    [Range(1, 100_000)]
     public int AnonymousPerSecond { get; set; } = 5;
 
-    /// <summary>Burst size per unauthenticated address, 1..100000.</summary>
+    /// <summary>Burst size per unauthenticated address.</summary>
+    [Range(1, 100_000)]
     public int AnonymousBurst { get; set; } = 50;
 
-    /// <summary>Default page size, 1..10000.</summary>
+    /// <summary>Default page size.</summary>
+    [Range(1, 10_000)]
     public int PageRows { get; set; } = 100;
 
-    /// <summary>Maximum page size, 1..10000.</summary>
+    /// <summary>Maximum page size.</summary>
+    [Range(1, 10_000)]
     public int MaxPageRows { get; set; } = 1024;
 
-    /// <summary>Time steps of measured load in one response, 1..10000.</summary>
+    /// <summary>Time steps of measured load in one response.</summary>
+    [Range(1, 10_000)]
     public int MaxColumns { get; set; } = 720;
 
-    /// <summary>Maximum JSON body, 1024..16777216. Query logs have their own limit.</summary>
+    /// <summary>Maximum JSON body. Query logs have their own limit.</summary>
+    [Range(1024, 1 << 24)]
     public int MaxBodyBytes { get; set; } = 1 << 20;
 
-    /// <summary>Idempotency keys that are stored, 1..1000000. The oldest is evicted first.</summary>
+    /// <summary>Idempotency keys that are stored. Beyond that, a request with a new key gets 429.</summary>
+    [Range(1, 1_000_000)]
     public int MaxIdempotencyKeys { get; set; } = 10_000;
 
-    /// <summary>Lifetime of an idempotency key, 1..720.</summary>
+    /// <summary>Lifetime of an idempotency key.</summary>
+    [Range(1, 720)]
     public int IdempotencyHours { get; set; } = 24;
 
-    /// <summary>Largest response that is stored with an idempotency key, 1024..16777216.</summary>
+    /// <summary>Largest response that is stored with an idempotency key.</summary>
+    [Range(1024, 1 << 24)]
     public int MaxKeptAnswerBytes { get; set; } = 1 << 16;
 
-    /// <summary>Concurrent forecasts and plans requested with "Prefer: respond-async", 1..100.</summary>
+    /// <summary>Concurrent forecasts and plans requested with "Prefer: respond-async".</summary>
+    [Range(1, 100)]
     public int MaxRunningOperations { get; set; } = 8;
 
-    /// <summary>Finished operations that are retained, 1..10000.</summary>
+    /// <summary>Finished operations that are retained.</summary>
+    [Range(1, 10_000)]
     public int MaxKeptOperations { get; set; } = 200;
 
-    /// <summary>Minimum interval between pushes of the hub, 50..60000.</summary>
+    /// <summary>Minimum interval between pushes of the hub.</summary>
+    [Range(50, 60_000)]
     public int PushMs { get; set; } = 250;
 
     /// <summary>Whether /metrics needs an API key. A viewer's key with the scope "cluster" is enough.</summary>
@@ -54,20 +70,9 @@ internal sealed class ApiOptions
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {
-        foreach (var (name, value, min, max) in new[]
+        if (PageRows > MaxPageRows)
         {
-            (nameof(RequestsPerSecond), RequestsPerSecond, 1, 100_000), (nameof(RequestBurst), RequestBurst, 1, 100_000),
-            (nameof(AnonymousPerSecond), AnonymousPerSecond, 1, 100_000), (nameof(AnonymousBurst), AnonymousBurst, 1, 100_000),
-            (nameof(PageRows), PageRows, 1, MaxPageRows), (nameof(MaxPageRows), MaxPageRows, 1, 10_000), (nameof(MaxColumns), MaxColumns, 1, 10_000),
-            (nameof(MaxBodyBytes), MaxBodyBytes, 1024, 1 << 24), (nameof(MaxIdempotencyKeys), MaxIdempotencyKeys, 1, 1_000_000),
-            (nameof(IdempotencyHours), IdempotencyHours, 1, 720), (nameof(MaxKeptAnswerBytes), MaxKeptAnswerBytes, 1024, 1 << 24), (nameof(PushMs), PushMs, 50, 60_000),
-            (nameof(MaxRunningOperations), MaxRunningOperations, 1, 100), (nameof(MaxKeptOperations), MaxKeptOperations, 1, 10_000),
-        })
-        {
-            if (value < min || value > max)
-            {
-                yield return $"Api:{name} {value} is outside {min}..{max}.";
-            }
+            yield return $"Api:PageRows {PageRows} is above Api:MaxPageRows {MaxPageRows}.";
         }
     }
 }

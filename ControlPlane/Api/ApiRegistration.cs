@@ -28,7 +28,7 @@ internal static class ApiRegistration
     public static IServiceCollection AddApi(this IServiceCollection services, ApiOptions options)
     {
         services.AddSingleton(options).AddSingleton<IdempotencyStore>().AddSingleton<ClusterFeed>().AddHostedService(p => p.GetRequiredService<ClusterFeed>());
-        services.AddSingleton<HubCallers>().AddHostedService(p => p.GetRequiredService<HubCallers>());
+        services.AddSingleton<HubSubscribers>().AddSingleton<HubCallers>().AddHostedService(p => p.GetRequiredService<HubCallers>());
         services.Configure<JsonOptions>(json =>
         {
             ApiJson.Configure(json.SerializerOptions);

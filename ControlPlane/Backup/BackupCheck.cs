@@ -7,7 +7,11 @@ namespace ShardConsole.ControlPlane.Backup;
 /// <summary>What a verified backup holds.</summary>
 /// <param name="Bytes">Of the whole file.</param>
 /// <param name="DiscardedParts">The numbers of the parts to skip, counted from 1.</param>
-internal sealed record BackupSummary(BackupHeader Header, long Bytes, long Keys, long ExpiringKeys, IReadOnlySet<int> DiscardedParts);
+internal sealed record BackupSummary(BackupHeader Header, long Bytes, long Keys, long ExpiringKeys, IReadOnlySet<int> DiscardedParts)
+{
+    /// <summary>The source of each function library.</summary>
+    public IReadOnlyList<byte[]> Libraries { get; init; } = [];
+}
 
 /// <summary>
 /// Verifies what checksums cannot: that frames come in order, every segment is present exactly once, each part has the keys that its
@@ -22,6 +26,7 @@ internal sealed partial class BackupCheck
     private readonly HashSet<string> files = [];
     private readonly HashSet<int> segments = [];
     private readonly HashSet<int> discarded = [];
+    private readonly List<byte[]> libraries = [];
     private long fileBytesLeft;
     private OpenPart? open;
     private int parts;
@@ -49,7 +54,10 @@ internal sealed partial class BackupCheck
         }
         while (frame.Kind != FrameKind.End);
 
-        return new BackupSummary(check.header, reader.Position, check.keys, check.expiringKeys, check.discarded);
+        return new BackupSummary(check.header, reader.Position, check.keys, check.expiringKeys, check.discarded)
+        {
+            Libraries = check.libraries,
+        };
     }
 
     private static void Require(bool condition, string problem)
@@ -86,10 +94,16 @@ internal sealed partial class BackupCheck
             case FrameKind.Keys when open is not null:
                 TakeKeys(open, frame.Payload);
                 break;
+            case FrameKind.Library when open is not null && open.Segments.Contains(0):
+                open.LibraryBytes += frame.Payload.Length;
+                Require(!frame.Payload.IsEmpty && open.LibraryBytes <= BackupFormat.MaxLibraryBytes, "a library has an invalid size");
+                open.Libraries.Add(frame.Payload.ToArray());
+                break;
             case FrameKind.PartEnd when open is not null:
                 Require(open.Keys == open.Part.Keys, $"a part of {open.Part.Shard} has {open.Keys} keys instead of {open.Part.Keys}");
                 Require(open.Unfinished.Count == 0, "a collection is incomplete");
                 Require(open.Segments.All(s => s >= 0 && s < header.SegmentCount && segments.Add(s)), "a segment is invalid or repeated");
+                libraries.AddRange(open.Libraries);
                 (keys, expiringKeys, open) = (keys + open.Keys, expiringKeys + open.ExpiringKeys, null);
                 break;
             case FrameKind.PartDiscarded when open is not null:
@@ -139,6 +153,10 @@ internal sealed partial class BackupCheck
 
         /// <summary>Each segment has at most one collection of which records are still to come.</summary>
         public Dictionary<SegmentId, (string Key, BackupValueType Type, long Total, long Next)> Unfinished { get; } = [];
+
+        public List<byte[]> Libraries { get; } = [];
+
+        public long LibraryBytes { get; set; }
 
         public long Keys { get; set; }
 

@@ -4,7 +4,8 @@ using StackExchange.Redis;
 namespace ShardConsole.ControlPlane.Backup;
 
 /// <summary>
-/// Writes a backup's keys as an ordinary client. The target may therefore have any size, migrate meanwhile, or be Valkey or Redis.
+/// Writes a backup's function libraries and keys as an ordinary client. The target may therefore have any size, migrate meanwhile, or be
+/// Valkey or Redis.
 /// </summary>
 internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider time)
 {
@@ -33,6 +34,7 @@ internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider ti
     /// <exception cref="BackupException">The target has refused a key, or stayed unavailable.</exception>
     public async Task<(long Written, long Expired)> RunAsync(BackupFile backup, Action<double> progress, CancellationToken cancellation)
     {
+        await LoadLibrariesAsync(backup.Summary.Libraries, cancellation);
         var (database, written, expired) = (cluster.GetDatabase(), 0L, 0L);
         await foreach (var batch in backup.ReadKeysAsync(cancellation))
         {
@@ -71,6 +73,18 @@ internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider ti
         await replies;
     }
 
+    /// <summary>Loads each library on every primary, since those of a Valkey or Redis Cluster do not share them.</summary>
+    private async Task LoadLibrariesAsync(IReadOnlyList<byte[]> libraries, CancellationToken cancellation)
+    {
+        foreach (var source in libraries)
+        {
+            await Task.WhenAll(cluster.GetServers().Where(server => !server.IsReplica).Select(server => RetryAsync(
+                EndPointCollection.ToString(server.EndPoint),
+                () => server.ExecuteAsync("FUNCTION", "LOAD", "REPLACE", (RedisValue)source),
+                cancellation)));
+        }
+    }
+
     private async Task WriteAsync(IDatabase database, IEnumerable<KeyRecord> records, CancellationToken cancellation)
     {
         foreach (var record in records)
@@ -78,7 +92,7 @@ internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider ti
             var commands = RespExport.CommandsOf(record).Select(CopyOf).ToList();
             for (var i = 0; i < commands.Count; i++)
             {
-                var appends = commands.Skip(i).TakeWhile(command => command.Name is "RPUSH" or "XADD" or "XDEL").ToList();
+                var appends = commands.Skip(i).TakeWhile(command => command.Name is "RPUSH" or "XADD").ToList();
                 var (name, arguments) = commands[i];
                 await (appends.Count > 0
                     ? AppendAsync(database, record, appends, cancellation)

@@ -34,8 +34,8 @@ internal static class StateRestore
     /// <param name="path">Has passed <see cref="RequireEmpty"/>.</param>
     /// <param name="endFleetWork">Ends what a fleet has stored of its own work in progress.</param>
     public static async Task RunAsync(
-        BackupFile backup, string path, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork, TimeProvider time,
-        CancellationToken cancellation)
+        BackupFile backup, string path, WebhookChoice webhooks, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork,
+        TimeProvider time, CancellationToken cancellation)
     {
         // Inside the folder, which may be a mount point.
         var staging = Path.Combine(path, Staging);
@@ -44,7 +44,7 @@ internal static class StateRestore
         try
         {
             await ExtractAsync(backup, staging, cancellation);
-            await PrepareAsync(backup.Summary.Header, staging, endFleetWork, time, cancellation);
+            await PrepareAsync(backup.Summary.Header, staging, webhooks, endFleetWork, time, cancellation);
 
             // The database goes last: a folder that has it is complete.
             foreach (var entry in Directory.GetFileSystemEntries(staging).OrderBy(e => e.EndsWith(".db", StringComparison.Ordinal)))
@@ -62,14 +62,14 @@ internal static class StateRestore
 
     /// <summary>Restores into an empty PostgreSQL database, by way of a temporary folder.</summary>
     public static async Task RunAsync(
-        BackupFile backup, PostgresDatabase database, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork, TimeProvider time,
-        CancellationToken cancellation)
+        BackupFile backup, PostgresDatabase database, WebhookChoice webhooks, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork,
+        TimeProvider time, CancellationToken cancellation)
     {
         var staging = Directory.CreateTempSubdirectory("shardconsole-restore-");
         try
         {
             await ExtractAsync(backup, staging.FullName, cancellation);
-            await PrepareAsync(backup.Summary.Header, staging.FullName, endFleetWork, time, cancellation);
+            await PrepareAsync(backup.Summary.Header, staging.FullName, webhooks, endFleetWork, time, cancellation);
             using var folder = DataFolder.Open(staging.FullName, exclusive: false);
             StateCopy.ToPostgres(folder, database, cancellation);
         }
@@ -117,8 +117,8 @@ internal static class StateRestore
     }
 
     private static async Task PrepareAsync(
-        BackupHeader header, string staging, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork, TimeProvider time,
-        CancellationToken cancellation)
+        BackupHeader header, string staging, WebhookChoice webhooks, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork,
+        TimeProvider time, CancellationToken cancellation)
     {
         using var folder = DataFolder.Open(staging, exclusive: false);
 
@@ -131,11 +131,13 @@ internal static class StateRestore
         try
         {
             DataRegistration.Migrate(folder);
+            var disabled = await RestoredWebhooks.ApplyAsync(db, webhooks, cancellation);
             await endFleetWork(databases);
             await EndPlansAsync(db, header.CreatedAt, cancellation);
             _ = await db.WebhookDeliveries.Where(d => d.State == "waiting").ExecuteDeleteAsync(cancellation);
             using var audit = new AuditTrail(databases, time);
-            await audit.SaveWithAsync(db, [new AuditEntry(By, "backup-restored", "backup", $"taken {header.CreatedAt:u}")], cancellation);
+            var detail = $"taken {header.CreatedAt:u}{(disabled.Count > 0 ? $"; webhooks disabled: {string.Join(", ", disabled)}" : "")}";
+            await audit.SaveWithAsync(db, [new AuditEntry(By, "backup-restored", "backup", detail)], cancellation);
         }
         finally
         {

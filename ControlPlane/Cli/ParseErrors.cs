@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 
@@ -9,7 +10,22 @@ internal static class ParseErrors
     /// <summary>The parser continues with a .NET type name here, and has no hook for its messages.</summary>
     private const string TypeClause = " as expected type '";
 
-    public static string Describe(ParseError error)
+    /// <summary>Null if the command line is valid.</summary>
+    public static string? First(ParseResult result) =>
+        result.Errors is [var error, ..] ? Describe(error) : NumbersWithComma(result.RootCommandResult).FirstOrDefault();
+
+    // The parser takes a comma for a thousands separator, and so reads 250,5 as 2505.
+    private static IEnumerable<string> NumbersWithComma(CommandResult command) =>
+    [
+        .. from option in command.Children.OfType<OptionResult>()
+           where option.Option is Option<double> or Option<double?>
+           from token in option.Tokens
+           where token.Value.Contains(',', StringComparison.Ordinal)
+           select $"{option.Option.Name} {token.Value} has a comma. Use a number such as 1200.5.",
+        .. command.Children.OfType<CommandResult>().SelectMany(NumbersWithComma),
+    ];
+
+    private static string Describe(ParseError error)
     {
         // A misplaced redis:// address may hold a password.
         var message = Regex.Replace(error.Message, "://.*@", "://***@");

@@ -26,13 +26,15 @@ internal static class ReplayCommand
         var connections = new Option<int>("--connections") { Description = "Connections to each node", DefaultValueFactory = _ => 2 };
         var retrySeconds = new Option<double>("--retry-seconds") { Description = "How long a request is retried, in seconds", DefaultValueFactory = _ => 30 };
         var noVerify = new Option<bool>("--no-verify") { Description = "Do not read the written keys back at the end" };
+        var overwrite = new Option<bool>("--overwrite") { Description = "Replay into a cluster that is not empty, replacing its values" };
         var from = new Option<string?>("--from") { Description = "Only requests at or after this log time" };
         var to = new Option<string?>("--to") { Description = "Only requests before this log time" };
         var (columns, zone, timeFormat) = (FileFlags.LogColumns(), FileFlags.LogZone(), FileFlags.TimeFormat());
         var json = new Option<bool>("--json") { Description = "Print the report as one line of JSON" };
         var command = new Command("replay", "Sends a query log to a cluster and reports rate, latencies, errors and lost writes.")
         {
-            file, endpoint, speedUp, amplify, spread, writeShare, valueBytes, workers, connections, retrySeconds, noVerify, from, to, columns, zone, timeFormat, json,
+            file, endpoint, speedUp, amplify, spread, writeShare, valueBytes, workers, connections, retrySeconds, noVerify, overwrite,
+            from, to, columns, zone, timeFormat, json,
         };
         command.SetAction((parsed, cancellation) =>
         {
@@ -46,6 +48,7 @@ internal static class ReplayCommand
             var options = new ReplayOptions
             {
                 Endpoints = endpoints,
+                Password = Environment.GetEnvironmentVariable(OwnVariables.ClientPassword),
                 SpeedUp = parsed.GetValue(speedUp),
                 Amplify = parsed.GetValue(amplify),
                 SpreadSeconds = parsed.GetValue(spread),
@@ -55,6 +58,7 @@ internal static class ReplayCommand
                 Connections = parsed.GetValue(connections),
                 RetrySeconds = parsed.GetValue(retrySeconds),
                 Verify = !parsed.GetValue(noVerify),
+                Overwrite = parsed.GetValue(overwrite),
                 From = Time("--from", parsed.GetValue(from), reading),
                 To = Time("--to", parsed.GetValue(to), reading),
             };
@@ -97,7 +101,9 @@ internal static class ReplayCommand
         catch (StackExchange.Redis.RedisConnectionException)
         {
             // Its own words are advice for programmers.
-            throw new StartupException($"No node answers at {string.Join(", ", options.Endpoints)}. Name a running node with --endpoint.");
+            throw new StartupException(
+                $"No node answers at {string.Join(", ", options.Endpoints)}. Name a running node with --endpoint. "
+                + $"If it has a password, set {OwnVariables.ClientPassword}.");
         }
         catch (ClusterSilentException e)
         {

@@ -13,8 +13,11 @@ internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = n
     /// <summary>A smaller rise, as a share of the server's CPU, is noise.</summary>
     public const double LeastShare = 0.01;
 
-    /// <summary>Time constants. A rise becomes usual more slowly, so that it is still reported minutes later.</summary>
-    private const double UsualSeconds = 600, RisenSeconds = 3600;
+    /// <summary>The time constant. A younger baseline is mostly its first reading.</summary>
+    public const double UsualSeconds = 600;
+
+    /// <summary>A rise becomes usual more slowly, so that it is still reported minutes later.</summary>
+    private const double RisenSeconds = 3600;
 
     /// <summary>Whether the seasonal baseline has risen too, about as far as the load. It is NaN if it is unknown.</summary>
     public bool IsRiseTo(double seasonal, double load) => seasonal > Rise * Usual && load < Rise * seasonal;

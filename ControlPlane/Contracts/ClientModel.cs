@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <remarks>Persisted as JSON, append-only fields. All latencies but the round trips are time inside the server.</remarks>
 /// <param name="CommandsPerSecond">Without those of monitoring and replication.</param>
 /// <param name="MeanMs">The mean latency of those commands.</param>
-/// <param name="P50Ms">On Valkey and Redis, each command's percentiles since the server's start, weighted by its current rate.</param>
+/// <param name="P50Ms">Of the interval's commands. On Valkey and Redis, the percentiles need the right to LATENCY HISTOGRAM.</param>
 /// <param name="ErrorsPerSecond">Error replies, without MOVED and ASK.</param>
 /// <param name="RejectedPerSecond">Rejected connections.</param>
 /// <param name="ReplicationLagBytes">How far a primary's slowest replica is behind.</param>

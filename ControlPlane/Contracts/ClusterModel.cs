@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -22,7 +23,8 @@ internal sealed record ClusterSummary(
     DateTimeOffset? ForecastAt, string? PlanningReactive, int MovesRunning, int MovesWaiting, MigrationLimits Limits, double CopyBytesPerSecond,
     int PlansWaiting, DateTimeOffset Now, double ClockFactor, bool Demo)
 {
-    /// <summary>"ok"; "degraded": every key is served, but a node or a replica is missing; "down": some or all keys are not served.</summary>
+    /// <summary>"ok"; "degraded": all keys are served, at a risk or with a critical incident; "down": some keys are not.</summary>
+    [JsonRequired]
     public ClusterStatus Status { get; init; }
 
     /// <summary>Why the status is not "ok", in sentences; otherwise empty.</summary>
@@ -68,7 +70,7 @@ internal sealed record ClusterSummary(
     /// <summary>Problems of the cluster that need an operator.</summary>
     public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 
-    /// <summary>The titles of the open incidents. Those about load or clients leave the status ok.</summary>
+    /// <summary>The titles of the open incidents. Warnings about load or clients leave the status ok.</summary>
     public IReadOnlyList<string> OpenIncidents { get; init; } = [];
 
     /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>

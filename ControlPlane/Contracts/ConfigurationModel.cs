@@ -25,7 +25,7 @@ internal sealed record ConfigurationChange(ConfigurationAction Action, string Se
 /// <param name="Applied">False after a dry run, and if there was no difference.</param>
 internal sealed record ConfigurationResult(bool Applied, IReadOnlyList<ConfigurationChange> Changes)
 {
-    /// <summary>Entries that are valid, but have no effect on this cluster.</summary>
+    /// <summary>Stored entries that have no effect now, for example because their server has gone.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }
 

@@ -62,7 +62,7 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
     public double? UsualShare { get; init; }
 
     /// <summary>Nearly all of its load is new. A mere doubling may be an error of the estimate.</summary>
-    private bool IsNew => Share > 5 * UsualShare;
+    internal bool IsNew => Share > 5 * UsualShare;
 
     /// <summary>Whether both are slots that rose alike within a few polls of each other, and so are one change.</summary>
     internal bool RoseWith(HeatCause other) =>
@@ -124,6 +124,9 @@ internal sealed record ServerExplanation(
     public RoundTrip? RoundTrip { get; init; }
 
     public LoadSplit Split { get; init; }
+
+    /// <summary>Too little history tells the main cause yet. The causes are then only listed by their share.</summary>
+    public bool Undecided { get; init; }
 
     /// <summary>What rose, and when, in per cent of the capacity; null if the first cause is as usual.</summary>
     public string? Change { get; init; }

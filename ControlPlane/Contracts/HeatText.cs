@@ -118,7 +118,7 @@ internal static class HeatText
     /// <param name="withRemedy">No plan helps, so the text says what does.</param>
     public static string MainCause(ServerExplanation? server, bool withRemedy)
     {
-        if (server?.Causes is not [var cause, ..])
+        if (server is not { Undecided: false, Causes: [var cause, ..] })
         {
             return "";
         }

@@ -17,10 +17,6 @@ internal enum PeerContact
     [JsonStringEnumMemberName("slow")]
     Slow,
 
-    /// <summary>Its version reports only the status and the waiting plans.</summary>
-    [JsonStringEnumMemberName("older")]
-    Older,
-
     /// <summary>It rejects the key, or the key cannot be read.</summary>
     [JsonStringEnumMemberName("denied")]
     Denied,

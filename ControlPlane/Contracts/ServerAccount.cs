@@ -141,6 +141,9 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
     /// <summary>Why those clients cannot be named; null if nothing is known against it.</summary>
     public string? NoClientList { get; init; }
 
+    /// <summary>For how long the baselines have been measured; null without any.</summary>
+    public double? BaselineSeconds { get; init; }
+
     /// <summary>Of all slots together, with their replication.</summary>
     public Baseline? UsualSlots { get; init; }
 

@@ -29,10 +29,10 @@ internal static class DashboardRegistration
             o.SnackbarConfiguration.VisibleStateDuration = 5000;
             o.SnackbarConfiguration.PreventDuplicates = false;
         });
-        services.AddScoped<AuthenticationStateProvider, SessionWatch>();
+        services.AddScoped<SessionWatch>().AddScoped<AuthenticationStateProvider>(page => page.GetRequiredService<SessionWatch>());
         services.AddCascadingAuthenticationState();
         services.AddSingleton<HeatmapSource>();
-        services.AddScoped<CircuitHandler, OrderedCircuit>();
+        services.AddScoped<CircuitHandler, OrderedCircuit>().AddScoped<CircuitHandler, SessionGate>();
         services.AddScoped<DisplayZone>();
         services.AddScoped<LiveState>();
         services.AddScoped<Attention>();

@@ -60,7 +60,7 @@ internal static class AdminCommand
         using var folder = DatabaseFlags.OpenExisting(data, database);
         await using var services = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
-        var users = new UserStore(databases, security, TimeProvider.System, new PasswordHasher<UserRow>());
+        var users = new UserStore(databases, security, TimeProvider.System, new PasswordHasher<UserRow>(), new AccessChanges());
         using var audit = new AuditTrail(databases, TimeProvider.System);
         try
         {

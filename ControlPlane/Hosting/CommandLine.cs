@@ -29,9 +29,9 @@ internal static class CommandLine
     /// <summary>Runs a parsed command, and turns its foreseen errors into one line and an exit code.</summary>
     internal static async Task<int> InvokeAsync(ParseResult result, TextWriter error, CancellationToken cancellation)
     {
-        if (result.Errors.Count > 0)
+        if (ParseErrors.First(result) is { } problem)
         {
-            await error.WriteLineAsync($"{ParseErrors.Describe(result.Errors[0])} See --help.");
+            await error.WriteLineAsync($"{problem} See --help.");
             return StartupException.ExitCode;
         }
 

@@ -44,12 +44,17 @@ internal static class ControlPlaneHost
     /// <exception cref="StartupException">It cannot start.</exception>
     public static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, CancellationToken cancellation)
     {
-        var warnings = UnknownSettings.Warnings(SettingsFile.Check(AppContext.BaseDirectory), Environment.GetEnvironmentVariables());
+        UnknownSettings.Check();
         var builder = CreateBuilder(flags);
         var settings = HostSettings.Read(builder.Configuration);
         if (RunOptions.Idle(flags, settings.Fleet.IsSimulated) is { } idle)
         {
             throw new StartupException(idle);
+        }
+
+        if (HostExposure.Problems(settings, builder.Configuration).ToList() is [_, ..] exposures)
+        {
+            throw new StartupException(string.Join('\n', exposures));
         }
 
         var certificates = new TlsCertificates(TimeProvider.System);
@@ -61,7 +66,7 @@ internal static class ControlPlaneHost
         {
             // A standby forwards the sign-in, but has to reject a bad secret or CA file before it takes over.
             _ = new ServiceCollection().AddSingleSignOn(settings.Oidc, certificates);
-            await InstanceHost.RunAsync(builder, settings, database, tls, warnings, CreateApplicationBuilder, cancellation);
+            await InstanceHost.RunAsync(builder, settings, database, tls, CreateApplicationBuilder, cancellation);
         }
         else if (settings.ControlPlane.Announce.Length > 0)
         {
@@ -70,7 +75,7 @@ internal static class ControlPlaneHost
         else
         {
             builder.Services.AddSingleSignOn(settings.Oidc, certificates);
-            await RunApplicationAsync(builder, settings, null, warnings, cancellation);
+            await RunApplicationAsync(builder, settings, null, cancellation);
         }
 
         return Environment.ExitCode;
@@ -118,8 +123,7 @@ internal static class ControlPlaneHost
 
     /// <summary>Builds the application, and runs it until it is cancelled or stops itself.</summary>
     internal static async Task RunApplicationAsync(
-        WebApplicationBuilder builder, HostSettings settings, PostgresDatabase? database, IReadOnlyList<string> warnings,
-        CancellationToken cancellation)
+        WebApplicationBuilder builder, HostSettings settings, PostgresDatabase? database, CancellationToken cancellation)
     {
         using var folder = StateOpening.Open(settings, database);
 
@@ -139,7 +143,7 @@ internal static class ControlPlaneHost
 
         // A provisioner that cannot work stops the start here, with its own message.
         _ = app.Services.GetService<IProvisioner>();
-        ConsoleLog.Warn(app.Logger, warnings);
+        await ActivatorUtilities.CreateInstance<OrphanedKeys>(app.Services).RevokeAsync(cancellation);
         await ActivatorUtilities.CreateInstance<FirstAdministrator>(app.Services).MaybeCreateAsync(cancellation);
         await (app.Services.GetService<ConfigurationWatcher>()?.PollAsync(cancellation) ?? Task.CompletedTask);
         PathBase.Use(app, settings.ControlPlane.PathBase);
@@ -207,6 +211,7 @@ internal static class ControlPlaneHost
     internal static void UseAll(WebApplication app, IntakeOptions intake, SecurityOptions security)
     {
         TrustedProxies.Use(app, security.TrustedProxies);
+        SecureCookies.Use(app);
         SecurityHeaders.Use(app);
         StoppingHubs.Use(app);
         app.UseExceptionHandler(Urls.Rooted(Urls.Error));

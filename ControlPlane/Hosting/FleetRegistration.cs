@@ -107,7 +107,7 @@ internal static class FleetRegistration
         }
 
         var trust = provider.GetRequiredService<TlsCertificates>().LoadTrust("--node-ca", options.NodeCa);
-        return (_, certificate, chain, _) => trust.Require(certificate, chain);
+        return trust.RequireHost;
     }
 
     private static List<string> Seeds(FleetOptions options, IServiceProvider provider)

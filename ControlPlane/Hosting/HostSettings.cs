@@ -48,13 +48,10 @@ internal sealed record HostSettings(
     /// <summary>Whether the nodes are ShardConsole's own.</summary>
     public bool HasAgents => !Fleet.IsSimulated && !Fleet.IsRedis;
 
-    /// <summary>Prefix of environment variables: SHARDCONSOLE_ControlPlane__Port, say.</summary>
-    public const string EnvironmentPrefix = "SHARDCONSOLE_";
-
     /// <summary>Adds environment and flags over appsettings.json, and what follows from them under it.</summary>
     public static void AddConfiguration(IConfigurationManager configuration, IReadOnlyDictionary<string, string?> flags)
     {
-        configuration.AddEnvironmentVariables(EnvironmentPrefix);
+        configuration.AddEnvironmentVariables(OwnVariables.Prefix);
         configuration.AddInMemoryCollection(flags);
         var control = Bind<ControlPlaneOptions>(configuration, ControlPlaneOptions.Section);
         var jobs = Bind<JobsOptions>(configuration, JobsOptions.Section);
@@ -73,10 +70,10 @@ internal sealed record HostSettings(
     }
 
     /// <summary>The configuration for a command that builds no host.</summary>
-    /// <exception cref="StartupException">appsettings.json is malformed.</exception>
+    /// <exception cref="StartupException">appsettings.json is malformed, or a setting is unknown.</exception>
     public static ConfigurationManager Load(IReadOnlyDictionary<string, string?> flags)
     {
-        SettingsFile.Check(AppContext.BaseDirectory);
+        UnknownSettings.Check();
         var configuration = new ConfigurationManager();
         configuration.AddJsonFile(Path.Combine(AppContext.BaseDirectory, SettingsFile.Name), optional: true);
         AddConfiguration(configuration, flags);
@@ -107,10 +104,12 @@ internal sealed record HostSettings(
         if (settings is { ControlPlane.Demo: true, HasAgents: true })
         {
             (settings.LocalCluster.Segments, settings.Intake.CountsRequestsOnly) = (DemoOptions.Segments, true);
+            settings.Demo.Password = Environment.GetEnvironmentVariable(OwnVariables.ClientPassword) ?? configuration["Node:Password"];
         }
 
         settings.Scaling.HasOwnServers = settings is { ControlPlane.Demo: true, Fleet.IsRedis: true };
         (settings.Redis.AllowsScaling, settings.Redis.HasOwner) = (settings.Scaling.ChangesMembers, settings.Scaling is { Allow: true, HasOwner: true });
+        settings.LocalCluster.Insecure = settings.Security.Insecure;
         settings.Redis.NoKeyNames = settings.Intake.NoKeyNames;
         settings.Intake.HasNominalCapacities = settings.ControlPlane.Demo;
         var problems = settings.Problems().ToList();
@@ -181,14 +180,16 @@ internal sealed record HostSettings(
         }
         catch (InvalidOperationException e)
         {
-            throw new StartupException($"{section}: {e.Message}");
+            throw new StartupException($"{e.Message} Use a value of the same form as that key's default, and a point in decimal numbers.");
         }
     }
 
     private IEnumerable<string> Problems() =>
-        ControlPlane.Problems().Concat(LocalCluster.Problems()).Concat(Fleet.Problems()).Concat(Intake.Problems()).Concat(History.Problems())
-            .Concat(Oidc.Problems(Security)).Concat(Jobs.Problems()).Concat(Import.Problems()).Concat(Demo.Problems()).Concat(Forecasting.Problems()).Concat(Scoring.Problems())
-            .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Redis.Problems()).Concat(Scaling.Problems()).Concat(Reachable());
+    [
+        .. OptionRanges.Problems(this), .. ControlPlane.Problems(), .. LocalCluster.Problems(), .. Fleet.Problems(),
+        .. Oidc.Problems(Security), .. Forecasting.Problems(), .. Security.Problems(), .. Simulated.Problems(), .. Api.Problems(),
+        .. WhatIf.Problems(), .. Webhooks.Problems(), .. Scaling.Problems(), .. Reachable(),
+    ];
 
     private IEnumerable<string> Reachable()
     {

@@ -26,11 +26,15 @@ internal static class RestoreCommand
         var file = new Argument<string>("file") { Description = "A file that \"shardconsole backup\" wrote" };
         var data = new Option<string>("--data") { Description = "Restore the control plane's state into this new data folder" };
         var overwrite = new Option<bool>("--overwrite") { Description = "Write keys to a cluster that is not empty" };
+        var webhooks = new Option<string>("--webhooks")
+        {
+            Description = "keep the backup's webhooks enabled, or disable them, as for a drill. Required if the state has enabled ones",
+        };
         var check = new Option<bool>("--check") { Description = "Only verify the file" };
         var command = new Command(
             "restore", "Restores a backup: its keys to --redis (ShardConsole nodes, Valkey or Redis), its state to --data or --database.")
         {
-            file, data, overwrite, check,
+            file, data, overwrite, webhooks, check,
         };
         var flags = new DatabaseFlags(command, "Restore the control plane's state into this empty PostgreSQL database");
         var redis = RunOptions.ForRedis(command);
@@ -50,17 +54,23 @@ internal static class RestoreCommand
                 throw new StartupException("The state is restored to one place. Leave out either --data or --database.");
             }
 
+            var choice = ChoiceOf(parsed.GetValue(webhooks));
+            if (choice != WebhookChoice.Undecided && folder is null && database is null)
+            {
+                throw new StartupException("--webhooks applies to the control plane's state. Add --data or --database, or leave it out.");
+            }
+
             var console = new BackupConsole(error) { OnFailure = parsed.GetValue(check) ? "" : "Nothing was restored." };
             return console.RunAsync(
-                () => RunAsync(parsed.GetValue(file)!, folder, database, target, parsed.GetValue(overwrite), console, cancellation),
+                () => RunAsync(parsed.GetValue(file)!, folder, database, target, parsed.GetValue(overwrite), choice, console, cancellation),
                 cancellation);
         });
         return command;
     }
 
     private static async Task RunAsync(
-        string path, string? folder, PostgresDatabase? database, RedisAccess? target, bool overwrite, BackupConsole console,
-        CancellationToken cancellation)
+        string path, string? folder, PostgresDatabase? database, RedisAccess? target, bool overwrite, WebhookChoice webhooks,
+        BackupConsole console, CancellationToken cancellation)
     {
         await using var file = BackupConsole.Open(path);
         if (folder is not null)
@@ -85,20 +95,31 @@ internal static class RestoreCommand
 
         if (folder is not null || database is not null)
         {
-            await (database is null ? StateRestore.RunAsync(backup, folder!, AbortSlotMovesAsync, TimeProvider.System, cancellation)
-                : StateRestore.RunAsync(backup, database, AbortSlotMovesAsync, TimeProvider.System, cancellation));
+            await (database is null
+                ? StateRestore.RunAsync(backup, folder!, webhooks, AbortSlotMovesAsync, TimeProvider.System, cancellation)
+                : StateRestore.RunAsync(backup, database, webhooks, AbortSlotMovesAsync, TimeProvider.System, cancellation));
             console.Say($"Restored the control plane's state to {folder ?? $"the {database!.Name}"}."
-                + (header.HasKeys ? $" Its history fits a cluster of {header.SegmentCount} segments." : ""));
+                + (header.HasKeys ? $" Its history fits a cluster of {header.SegmentCount} segments." : "")
+                + (webhooks == WebhookChoice.Disable ? " Its webhooks are disabled." : ""));
         }
 
         if (keys is not null)
         {
             console.OnFailure = "Some keys may have been restored. Fix the cause, then repeat with --overwrite"
-                + (folder is not null ? " and without --data." : database is not null ? " and without --database." : ".");
+                + (folder is not null ? " and without --data" : database is not null ? " and without --database" : "")
+                + (webhooks == WebhookChoice.Undecided ? "." : " and --webhooks.");
             var (written, expired) = await console.WithProgressAsync("Restoring", report => keys.RunAsync(backup, report, cancellation));
             console.Say($"Restored {written} keys{(expired > 0 ? $", of which {expired} have expired since the backup" : "")}.");
         }
     }
+
+    private static WebhookChoice ChoiceOf(string? flag) => flag switch
+    {
+        null => WebhookChoice.Undecided,
+        "keep" => WebhookChoice.Keep,
+        "disable" => WebhookChoice.Disable,
+        _ => throw new StartupException($"--webhooks {flag} is unknown. Write keep or disable."),
+    };
 
     /// <summary>Only the flag names a target: a configured address is the cluster in production.</summary>
     private static RedisAccess? TargetOf(Dictionary<string, string?> flags)

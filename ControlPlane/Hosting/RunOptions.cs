@@ -19,6 +19,9 @@ internal sealed class RunOptions
         Add<string>(command, "--announce", "ControlPlane:Announce", "HOST or HOST:PORT at which other instances on the same --database reach this one. Default: the bound address, or the host name");
         Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate chain; turns on HTTPS");
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
+        Add<string>(
+            command, "--insecure", "Security:Insecure",
+            "Risks to accept beyond loopback, separated by commas: clear-text, and no-password for local nodes. Default: none");
         Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");
         Add<bool>(command, "--no-key-names", "Intake:NoKeyNames", "Never read key names from the cluster");
         Add<bool>(command, "--protect-metrics", "Api:ProtectMetrics", "Require an API key for /metrics");
@@ -46,7 +49,7 @@ internal sealed class RunOptions
         Add<string>(command, "--fleet", "Fleet:Kind", "agents: ShardConsole's own nodes; redis: a Valkey or Redis Cluster; simulated: simulated nodes with generated load. Default: agents");
         AddRedis(command);
         Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");
-        Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey servers with I/O threads, although such moves can fail");
+        Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey before 9.0.6 or 9.1.2 with I/O threads, although that can fail");
         Add<string>(command, "--provision-command", "Scaling:Command", "Program that starts and stops servers: PATH start REQUEST COUNT, and PATH stop HOST:PORT...");
         Add<string>(command, "--provision-statefulset", "Scaling:StatefulSet", "Kubernetes StatefulSet to scale instead, as NAMESPACE/NAME");
         Add<string>(command, "--handed-over", "Scaling:HandedOver", "Existing servers that a scale-in may remove, separated by commas: HOST:PORT, or pod names");
@@ -92,6 +95,9 @@ internal sealed class RunOptions
     /// <summary>The values that were given, by configuration key.</summary>
     public Dictionary<string, string?> Given(ParseResult parsed) =>
         flags.Where(f => parsed.GetResult(f.Option) is { Implicit: false }).ToDictionary(f => f.Key, f => f.Key == "ControlPlane:Clock" ? f.Value(parsed)?.TrimEnd('x') : f.Value(parsed));
+
+    /// <summary>The flag that sets a configuration key; null if there is none.</summary>
+    public string? FlagOf(string key) => flags.Find(flag => flag.Key == key).Option?.Name;
 
     /// <summary>What was given and would do nothing; null where all counts.</summary>
     /// <param name="given">As <see cref="Given"/> answers.</param>

@@ -3,32 +3,32 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
 
-/// <summary>Finds the keys of appsettings.json, and the variables, that the control plane would ignore.</summary>
+/// <summary>Finds the keys of appsettings.json, and the variables, that nothing would read.</summary>
 internal static class UnknownSettings
 {
     /// <summary>Nodes read the same file, and check their own sections.</summary>
     private static readonly string[] NodeSections = ["Node:", "ClientProtocol:"];
 
-    public static IReadOnlyList<string> Warnings(IEnumerable<SettingKey> file, IDictionary environment)
+    /// <summary>Checks the file and the environment of this process.</summary>
+    /// <exception cref="StartupException">The file is malformed, or a setting is unknown.</exception>
+    public static void Check()
     {
-        var known = new KnownKeys([.. OptionKeys(), .. NodeSections, .. KnownKeys.Framework]);
-
-        // Variables without a section belong to the nodes or to the command line.
-        var variables = environment.Keys.Cast<string>()
-            .Where(name => name.StartsWith(HostSettings.EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))
-            .Select(name => name[HostSettings.EnvironmentPrefix.Length..].Replace("__", ":", StringComparison.Ordinal))
-            .Where(key => key.Contains(':', StringComparison.Ordinal) ? !known.Contains(key) : LacksAnUnderscore(key))
-            .Order(StringComparer.Ordinal);
-        return
-        [
-            .. file.Where(entry => !known.Contains(entry.Key)).Select(entry => known.Warning(entry)),
-            .. variables.Select(key => known.Warning(new SettingKey(key, "Environment"), Variable)),
-        ];
-
-        bool LacksAnUnderscore(string key) => OptionKeys().Contains(key.Replace('_', ':'), StringComparer.OrdinalIgnoreCase);
+        var problems = Problems(SettingsFile.Check(AppContext.BaseDirectory), Environment.GetEnvironmentVariables());
+        if (problems.Count > 0)
+        {
+            throw new StartupException(string.Join('\n', problems));
+        }
     }
 
-    private static string Variable(string key) => HostSettings.EnvironmentPrefix + key.Replace(":", "__", StringComparison.Ordinal);
+    public static IReadOnlyList<string> Problems(IEnumerable<SettingKey> file, IDictionary environment)
+    {
+        var known = new KnownKeys([.. OptionKeys(), .. NodeSections, .. KnownKeys.Framework]);
+        return
+        [
+            .. file.Where(entry => !known.Contains(entry.Key)).Select(known.Refusal),
+            .. OwnVariables.Keys(environment).Where(key => !known.Contains(key)).Select(key => OwnVariables.Refusal(key, known)),
+        ];
+    }
 
     // Each property of HostSettings has the name of its section.
     private static IEnumerable<string> OptionKeys() =>

@@ -105,34 +105,18 @@ internal sealed class PeerClient(Peer peer, Func<Peer, HttpMessageHandler> conne
             return (PeerContact.Denied, $"{peer.KeyFile} holds no API key. A key is \"sck_\" and 64 hexadecimal digits.", null);
         }
 
-        try
-        {
-            var brief = await GetAsync<ClusterBrief>("cluster/brief", key, cancellation);
-            return time.GetElapsedTime(started) is var took && took > Slow
-                ? (PeerContact.Slow, $"It took {Show.Duration(took)} to respond.", brief) : (PeerContact.Connected, null, brief);
-        }
-        catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.NotFound)
-        {
-            var old = await GetAsync<OlderSummary>("cluster", key, cancellation);
-            var status = old.Status ?? (old.Reachable ? ClusterStatus.Ok : ClusterStatus.Down);
-            return (PeerContact.Older, "Its version reports no overloads or primaries. Upgrade it.",
-                new ClusterBrief(
-                    old.ClusterId, old.Name, "", status, old.StatusReason, old.Now, null, old.PlansWaiting, null, null, false));
-        }
+        var brief = await GetBriefAsync(key, cancellation);
+        return time.GetElapsedTime(started) is var took && took > Slow
+            ? (PeerContact.Slow, $"It took {Show.Duration(took)} to respond.", brief) : (PeerContact.Connected, null, brief);
     }
 
-    private async Task<T> GetAsync<T>(string path, string key, CancellationToken cancellation)
+    private async Task<ClusterBrief> GetBriefAsync(string key, CancellationToken cancellation)
     {
         http ??= new HttpClient(connect(peer)) { MaxResponseContentBufferSize = MaxResponseBytes };
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(peer.Url, $"api/v1/{path}"));
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(peer.Url, "api/v1/cluster/brief"));
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
         using var response = await http.SendAsync(request, cancellation);
         var body = await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancellation);
-        return JsonSerializer.Deserialize<T>(body, Json) ?? throw new JsonException();
+        return JsonSerializer.Deserialize<ClusterBrief>(body, Json) ?? throw new JsonException();
     }
-
-    /// <summary>GET /cluster of version 0.1.0, whose first release has no status.</summary>
-    private sealed record OlderSummary(
-        string ClusterId, string Name, bool Reachable, int PlansWaiting, DateTimeOffset Now, ClusterStatus? Status = null,
-        string StatusReason = "");
 }

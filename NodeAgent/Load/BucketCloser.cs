@@ -53,9 +53,6 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
         yield return Metric.Counter("shardconsole_commands_total", "Commands served as leader.", Volatile.Read(ref commands));
         yield return Metric.Counter("shardconsole_client_bytes_total", "Request and reply bytes of served commands.", Volatile.Read(ref clientBytes));
         yield return Metric.Gauge("shardconsole_commands_per_second", "Commands served as leader in the last second.", view.CommandsPerSecond);
-        yield return new Metric(
-            "shardconsole_latency_microseconds", "Service time of commands in the last second.", MetricKind.Gauge,
-            [new MetricSample([("quantile", "0.5")], view.LatencyP50Micros), new MetricSample([("quantile", "0.99")], view.LatencyP99Micros)]);
         yield return latencies.ToMetric();
         yield return Metric.Gauge("shardconsole_cpu_millicores", "CPU use of the process in the last second.", view.Use.CpuMillicores);
         yield return Metric.Gauge("shardconsole_memory_bytes", "Resident memory of the process.", view.Use.MemoryBytes);

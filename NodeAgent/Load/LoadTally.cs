@@ -18,7 +18,7 @@ internal readonly record struct SegmentTally(
 }
 
 /// <summary>All segments of one bucket, ascending, and the latency over all of them.</summary>
-internal sealed record BucketTally(IReadOnlyList<SegmentTally> Segments, int LatencyP50Micros, int LatencyP99Micros);
+internal sealed record BucketTally(IReadOnlyList<SegmentTally> Segments, int LatencyP99Micros);
 
 /// <summary>Turns the ever-rising counters of a <see cref="LoadRecorder"/> into buckets. One thread.</summary>
 internal sealed class LoadTally(LoadRecorder recorder)
@@ -45,7 +45,7 @@ internal sealed class LoadTally(LoadRecorder recorder)
             }
         }
 
-        return new BucketTally(segments, LatencyHistogram.Quantile(all, 0.5), LatencyHistogram.Quantile(all, 0.99));
+        return new BucketTally(segments, LatencyHistogram.Quantile(all, 0.99));
     }
 
     private SegmentTally TakeSegment(int segment)

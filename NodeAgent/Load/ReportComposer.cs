@@ -55,7 +55,6 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
             input.StartUnixMs,
             input.After.Since(input.Before, seconds),
             input.Tally.Segments.Sum(s => s.Commands) / seconds,
-            input.Tally.LatencyP50Micros,
             input.Tally.LatencyP99Micros,
             Hottest(input.Tally.Segments, cpu, seconds))
         {

@@ -19,7 +19,7 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     private const int CertainlyRefused = 3;
 
     private readonly GossipOptions options;
-    private readonly LifeMark life;
+    private readonly SeenMarks seen;
     private readonly TimeProvider time;
     private readonly Action end;
     private readonly ILogger<GossipDriver> log;
@@ -43,19 +43,22 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     private long refusedToldAt = long.MinValue / 2;
 
     /// <param name="options">Address, node, seeds, key.</param>
-    /// <param name="life">With which incarnation this node begins; renewed while it runs.</param>
+    /// <param name="life">With which incarnation this node begins.</param>
+    /// <param name="seen">What this node has seen of the others, also before its start.</param>
     /// <param name="random">Order of probes and targets.</param>
     /// <param name="end">Ends the process at once: another node with this identity was there first, or its cluster is superseded.</param>
-    public GossipDriver(GossipOptions options, LifeMark life, TimeProvider time, Random random, NetworkCounter network, Action end, ILogger<GossipDriver> log)
+    public GossipDriver(
+        GossipOptions options, LifeMark life, SeenMarks seen, TimeProvider time, Random random, NetworkCounter network, Action end,
+        ILogger<GossipDriver> log)
     {
         this.options = options;
-        this.life = life;
+        this.seen = seen;
         this.time = time;
         this.end = end;
         this.log = log;
         startedAt = time.GetTimestamp();
         core = new SwimCore(
-            options.Swim, options.Self, life.Incarnation, options.Seeds, random, 0);
+            options.Swim, options.Self, life.Incarnation, options.Seeds, random, 0, (ulong)time.GetUtcNow().ToUnixTimeMilliseconds());
         net = new GossipNet(options, counters, network, time);
         keys = new KeyGiver(options.Key, counters, time, log);
         inbox = Channel.CreateBounded<Action<long>>(new BoundedChannelOptions(options.InboxLimit) { SingleReader = true });
@@ -74,6 +77,13 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
 
     /// <inheritdoc/>
     public string? Trouble => Volatile.Read(ref trouble);
+
+    /// <summary>The addresses of the seeds and of all other known members.</summary>
+    public IEnumerable<GossipAddress> KnownAddresses => options.Seeds.Union(Volatile.Read(ref memberAddresses))
+        .Union(View.Members.Values.Select(member => member.Meta.Address)).Where(address => address != options.Self.Address);
+
+    /// <summary>Announces a higher incarnation, which has to be durable already.</summary>
+    public void Renew(ulong incarnation) => Order(_ => core.Renew(incarnation));
 
     /// <inheritdoc/>
     public void Publish(NodeGossip gossip)
@@ -156,7 +166,6 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     {
         await Task.Yield();
         await using var due = time.CreateTimer(_ => Wake(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
-        await using var renewal = time.CreateTimer(_ => Renew(), null, LifeMark.Renewal, LifeMark.Renewal);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         Task[] parts = [LoopAsync(due, stop.Token), net.ReceiveAsync(OnDatagram, stop.Token), net.AcceptAsync(OnPushPullAsync, keys, stop.Token)];
         try
@@ -172,14 +181,6 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
         {
             await stop.CancelAsync();
         }
-    }
-
-    /// <summary>On a thread of its own: the loop does not wait for the disk.</summary>
-    private void Renew()
-    {
-        var next = Math.Max((ulong)time.GetUtcNow().ToUnixTimeMilliseconds(), View.Members[options.Self.Member.Id].Incarnation + 1);
-        life.Renew(next);
-        Order(_ => core.Renew(next));
     }
 
     private async Task LoopAsync(ITimer due, CancellationToken stopping)
@@ -319,7 +320,16 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
             return null;
         }
 
-        return await answer.Task;
+        return await answer.Task is { } reply ? WithEvidence(reply, request.From) : null;
+    }
+
+    // The core knows only what it has heard since its start.
+    private PushPull WithEvidence(PushPull reply, Shared.Cluster.NodeId asker)
+    {
+        MemberRecord Raised(MemberRecord record) =>
+            record.Meta.Member.Id == asker ? record with { Incarnation = Math.Max(record.Incarnation, seen.Of(asker)) } : record;
+
+        return reply with { Members = [.. reply.Members.Select(Raised)] };
     }
 
     private async Task ExchangeAsync(GossipAddress to, PushPull message, CancellationToken stopping)

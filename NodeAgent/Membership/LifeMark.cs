@@ -5,63 +5,111 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 
+/// <summary>Whether a data folder is the newest state of its node.</summary>
+internal enum FolderAge
+{
+    /// <summary>No other member has responded since the start.</summary>
+    Unconfirmed,
+
+    /// <summary>No member that responded has seen a later state.</summary>
+    Current,
+
+    /// <summary>The node has run with a later state, so it may have forgotten votes and acknowledged entries.</summary>
+    Old,
+}
+
 /// <summary>
-/// Until when a data folder is known to have lived, kept in it: an incarnation, which gossip spreads and which only rises. Nothing in a folder that was put back from a backup, or
-/// with a machine's snapshot, says that it is old; but the other members remember what the node said of itself since. Such a folder may have forgotten whom it voted for and what it
-/// acknowledged.
+/// The newest incarnation that a node has announced, stored in its data folder. Nothing in a restored folder says that it is old, but
+/// the other members remember later incarnations. Safe for concurrent use, with one caller of <see cref="Renew"/>.
 /// </summary>
-/// <remarks>Persisted: version (4 bytes), incarnation in the manner of Unix milliseconds (8), CRC32C of these (4), little-endian; written in place, so that a full disk takes it too.</remarks>
+/// <remarks>
+/// Persisted, little-endian: version (4 bytes), incarnation (8), CRC32C of these (4). It is written in place, so a full disk accepts it.
+/// </remarks>
 internal sealed class LifeMark
 {
     /// <summary>Name of the file in the data folder.</summary>
     public const string FileName = "node.life";
 
-    /// <summary>The mark is renewed this often: what is put back is known to be old where it is older by more than this.</summary>
-    public static readonly TimeSpan Renewal = TimeSpan.FromMinutes(10);
+    /// <summary>A copy is recognised if another member has seen the node run this much later.</summary>
+    public static readonly TimeSpan Renewal = TimeSpan.FromSeconds(5);
 
-    // Each suspicion that is refuted raises an incarnation by one.
+    // Each suspicion that is refuted raises an incarnation by one, without a write.
     private const ulong Slack = 1000;
+
+    // Stored in place of an incarnation, so that the verdict outlasts the member that gave it.
+    private const ulong KnownOld = 1;
     private const int Bytes = 16;
     private const uint Version = 1;
 
     private readonly string path;
+    private volatile FolderAge age;
 
-    private LifeMark(string path, bool isOld, ulong incarnation) => (this.path, IsOld, Incarnation) = (path, isOld, incarnation);
+    private LifeMark(string path, FolderAge age, ulong incarnation) => (this.path, this.age, Incarnation) = (path, age, incarnation);
 
-    /// <summary>The node has run since with another state of this folder.</summary>
-    public bool IsOld { get; }
+    public FolderAge Age => age;
 
     /// <summary>With which the node begins to gossip.</summary>
     public ulong Incarnation { get; }
 
     /// <summary>Judges the folder before the node takes part in anything, and renews its mark.</summary>
-    /// <param name="seen">The highest incarnation of this node that another member knows; 0: none does.</param>
+    /// <param name="seen">The highest incarnation of this node that another member knows; null if none has responded.</param>
     /// <param name="unixMs">Now.</param>
-    public static LifeMark Begin(string folder, ulong seen, ulong unixMs)
+    public static LifeMark Begin(string folder, ulong? seen, ulong unixMs)
     {
         var path = Path.Combine(folder, FileName);
-        var kept = Read(path);
-        var life = new LifeMark(path, isOld: kept != 0 && seen > kept + Slack, Math.Max(unixMs, kept + 1));
-        life.Renew(life.Incarnation);
+        var stored = Read(path);
+        if (stored == KnownOld || (stored != 0 && seen > stored + Slack))
+        {
+            var old = new LifeMark(path, FolderAge.Old, Math.Max(unixMs, seen.GetValueOrDefault() + 1));
+            old.Store(KnownOld);
+            return old;
+        }
+
+        // An unconfirmed node announces as little as it can. The present time would replace the evidence that the others have.
+        var life = stored != 0 && seen is null
+            ? new LifeMark(path, FolderAge.Unconfirmed, stored + Slack + 1)
+            : new LifeMark(path, FolderAge.Current, Next(Math.Max(stored, seen.GetValueOrDefault()), unixMs));
+        life.Store(life.Incarnation);
         return life;
     }
 
-    /// <summary>
-    /// Makes an incarnation durable; before anybody hears of it. An old folder stays known as one until its node begins with another. Where the file cannot be written it goes: to
-    /// say nothing is better than to call a sound folder old at the next start.
-    /// </summary>
-    public void Renew(ulong incarnation)
+    /// <summary>Judges an unconfirmed folder by the first members that respond.</summary>
+    /// <param name="seen">The highest incarnation of this node that they know.</param>
+    public void Confirm(ulong seen)
     {
-        if (IsOld)
+        if (seen <= Incarnation + Slack)
         {
+            age = FolderAge.Current;
             return;
         }
 
+        Store(KnownOld);
+        age = FolderAge.Old;
+    }
+
+    /// <summary>An old folder has lost its outdated replicas. The next renewal stores that.</summary>
+    public void MarkRepaired() => age = FolderAge.Current;
+
+    /// <summary>Stores the next incarnation of a current folder, and returns it to be announced.</summary>
+    /// <param name="announced">The node's present incarnation.</param>
+    public ulong Renew(ulong announced, ulong unixMs)
+    {
+        var next = Next(announced, unixMs);
+        Store(next);
+        return next;
+    }
+
+    // It exceeds the slack, so that a member that hears of it can tell the previous mark from this one.
+    private static ulong Next(ulong incarnation, ulong unixMs) => Math.Max(unixMs, incarnation + Slack + 1);
+
+    // A mark that cannot be written is deleted. Otherwise a sound folder would count as old at the next start.
+    private void Store(ulong incarnation)
+    {
         var record = new byte[Bytes];
         BinaryPrimitives.WriteUInt32LittleEndian(record, Version);
         BinaryPrimitives.WriteUInt64LittleEndian(record.AsSpan(4), incarnation);
         BinaryPrimitives.WriteUInt32LittleEndian(record.AsSpan(12), Crc32C.Of(record.AsSpan(0, 12)));
-        if (!TryWrite(record))
+        if (!TryWrite(record) && incarnation != KnownOld)
         {
             Forget();
         }

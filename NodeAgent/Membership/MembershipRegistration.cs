@@ -10,9 +10,12 @@ internal static class MembershipRegistration
     /// Adds <see cref="IMembership"/>. Needs <see cref="NetworkCounter"/> and the data folder's <see cref="LifeMark"/>. The options are asked for once, when the data folder's identity is known.
     /// </summary>
     public static IServiceCollection AddMembership(this IServiceCollection services, Func<IServiceProvider, GossipOptions> options) => services
+        .AddSingleton<GossipOptions>(options)
+        .AddSingleton(provider => new SeenMarks(provider.GetRequiredService<GossipOptions>().DataFolder))
         .AddSingleton(provider => new GossipDriver(
-            options(provider),
+            provider.GetRequiredService<GossipOptions>(),
             provider.GetRequiredService<LifeMark>(),
+            provider.GetRequiredService<SeenMarks>(),
             provider.GetRequiredService<TimeProvider>(),
             new Random(System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue)),
             provider.GetRequiredService<NetworkCounter>(),
@@ -21,5 +24,5 @@ internal static class MembershipRegistration
         .AddSingleton<IMembership>(provider => provider.GetRequiredService<GossipDriver>())
         .AddSingleton<IMetricsSource>(provider => provider.GetRequiredService<GossipDriver>())
         .AddSingleton<PayloadAges>().AddHostedService(provider => provider.GetRequiredService<PayloadAges>())
-        .AddHostedService(provider => provider.GetRequiredService<GossipDriver>());
+        .AddHostedService(provider => provider.GetRequiredService<GossipDriver>()).AddHostedService<LifeDriver>();
 }

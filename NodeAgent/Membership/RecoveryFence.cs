@@ -12,22 +12,7 @@ internal static class RecoveryFence
     public const string FileName = "node.superseded";
 
     /// <summary>Marks the folder. Returns false if it cannot be written; its node is then fenced again at its next contact.</summary>
-    public static bool TrySet(string folder, string successor)
-    {
-        try
-        {
-            using var file = new FileStream(Path.Combine(folder, FileName), FileMode.Create, FileAccess.Write);
-            file.Write(System.Text.Encoding.UTF8.GetBytes(successor + "\n"));
-            file.Flush();
-            PrivateFile.Sync(file);
-            PrivateFile.SyncFolder(folder);
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    public static bool TrySet(string folder, string successor) => FenceFile.TryWrite(folder, FileName, successor);
 
     /// <summary>Whether the folder is marked.</summary>
     public static bool IsSet(string folder) => File.Exists(Path.Combine(folder, FileName));

@@ -159,7 +159,9 @@ internal sealed partial class RaftCore
     private void BecomeCandidate(bool forced)
     {
         HasLostLeader = !forced && heardAt is not null;
-        BeginTerm(Term + 1);
+
+        // A forced election continues the history of a running leader, so the next term is unused.
+        BeginTerm(!forced && options.UnixMs is { } unixMs ? ElectionTerm.Next(Term, unixMs(), options.Random) : Term + 1);
         vote = Id;
         Role = RaftRole.Candidate;
         Trace("BecomeCandidate");

@@ -29,6 +29,15 @@ internal sealed partial class RaftCore
     private void TakeAppend(AppendRequest m)
     {
         HeardCommit = Math.Max(HeardCommit, m.Commit);
+        if (m.PrevIndex <= log.Commit)
+        {
+            RequireAgreement(m.From, m.PrevIndex, m.PrevTerm);
+            foreach (var entry in m.Entries)
+            {
+                RequireAgreement(m.From, entry.Index, entry.Term);
+            }
+        }
+
         if (m.PrevIndex < log.Commit)
         {
             late.Add(new AppendResponse(Id, m.From, Term, log.Commit, false, 0, 0));
@@ -51,6 +60,15 @@ internal sealed partial class RaftCore
 
     private void TakeHeartbeat(HeartbeatRequest m)
     {
+        if (m.Commit > log.LastIndex)
+        {
+            throw new RaftInvariantException(
+                $"{m.Commit} is committed, but the log ends at {log.LastIndex}: entries that were acknowledged are missing.")
+            {
+                HeldBy = m.From,
+            };
+        }
+
         HeardCommit = Math.Max(HeardCommit, m.LeaderCommit);
         log.CommitTo(m.Commit);
         var answer = new HeartbeatResponse(Id, m.From, Term, m.Round);
@@ -68,8 +86,31 @@ internal sealed partial class RaftCore
 
     private void TakeSnapshot(SnapshotRequest m)
     {
+        RequireAgreement(m.From, m.Mark.Index, m.Mark.Term);
         var index = TryRestore(m.Mark) ? log.LastIndex : log.Commit;
         late.Add(new AppendResponse(Id, m.From, Term, index, false, 0, 0));
+    }
+
+    /// <summary>
+    /// A leader has every committed entry, unless a voter forgot what it had acknowledged. Accepting its log would then acknowledge
+    /// entries that this replica lacks, and lose the last copy of its own.
+    /// </summary>
+    private void RequireAgreement(ulong leader, ulong index, ulong term)
+    {
+        if (index > log.Commit)
+        {
+            return;
+        }
+
+        // Terms never fall along a log, so the last committed one bounds those of compacted entries.
+        var contradicts = log.TermOf(index) is { } own ? term != own : term > log.TermOf(log.Commit);
+        if (contradicts)
+        {
+            throw new RaftInvariantException($"Leader {leader} has term {term} at entry {index}, which contradicts the committed entry.")
+            {
+                HeldBy = Id,
+            };
+        }
     }
 
     private bool TryRestore(SnapshotMark mark)

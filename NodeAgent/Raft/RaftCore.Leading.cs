@@ -138,7 +138,10 @@ internal sealed partial class RaftCore
 
         if (m.Index > log.LastIndex)
         {
-            throw new RaftInvariantException($"Replica {m.From} acknowledges entry {m.Index} of term {Term}, but its leader's log ends at {log.LastIndex}: entries are missing here.");
+            // The follower has committed entries that the majority has lost. No entry has term 0, so this probe contradicts them:
+            // the follower stops and keeps them, while the majority goes on.
+            early.Add(new AppendRequest(Id, m.From, Term, m.Index, 0, [], 0));
+            return;
         }
 
         if (!peer.MaybeUpdate(m.Index) && !(peer.Match == m.Index && peer.State == ProgressState.Probe))

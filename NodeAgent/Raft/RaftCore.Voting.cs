@@ -43,6 +43,12 @@ internal sealed partial class RaftCore
         }
     }
 
+    /// <summary>
+    /// Whether this log lacks an entry that a voter has committed. Such a candidate can win only if a voter was restored from an old
+    /// copy, and it would then stop the replicas that have the entry.
+    /// </summary>
+    private bool LacksCommitted(ulong index, ulong term) => index > log.LastIndex || (log.TermOf(index) is { } own && own != term);
+
     private void CountVote(ulong from, bool rejected, RaftRole campaigningAs)
     {
         if (Role != campaigningAs)

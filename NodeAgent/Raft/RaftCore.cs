@@ -156,8 +156,10 @@ internal sealed partial class RaftCore
         {
             case PreVoteRequest m: AnswerPreVote(m); break;
             case VoteRequest m: AnswerVote(m); break;
-            case PreVoteResponse m when m.Rejected || m.Term == Term + 1: CountVote(m.From, m.Rejected, RaftRole.PreCandidate); break;
-            case VoteResponse m: CountVote(m.From, m.Rejected, RaftRole.Candidate); break;
+            case PreVoteResponse m when m.Rejected || m.Term == Term + 1:
+                CountVote(m.From, m.Rejected || LacksCommitted(m.Commit, m.CommitTerm), RaftRole.PreCandidate);
+                break;
+            case VoteResponse m: CountVote(m.From, m.Rejected || LacksCommitted(m.Commit, m.CommitTerm), RaftRole.Candidate); break;
             case AppendRequest m: Follow(m.From); TakeAppend(m); break;
             case HeartbeatRequest m: Follow(m.From); TakeHeartbeat(m); break;
             case SnapshotRequest m: Follow(m.From); TakeSnapshot(m); break;

@@ -18,6 +18,9 @@ internal sealed record RaftOptions
     /// <summary>Draws the election timeouts.</summary>
     public required Random Random { get; init; }
 
+    /// <summary>The wall clock, for <see cref="ElectionTerm"/>. Null: terms are consecutive, as in scripts and tests.</summary>
+    public Func<long>? UnixMs { get; init; }
+
     /// <summary>Append messages with entries on their way to one follower.</summary>
     public int MaxInflightMessages { get; init; } = 256;
 

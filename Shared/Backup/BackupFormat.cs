@@ -26,6 +26,9 @@ public enum FrameKind : byte
 
     /// <summary>Replaces <see cref="End"/>: the reason why the sender gave up, in UTF-8.</summary>
     Failure = 9,
+
+    /// <summary>The source of one function library. The part that has segment 0 holds all of them.</summary>
+    Library = 10,
 }
 
 /// <summary>
@@ -39,6 +42,9 @@ public static class BackupFormat
 
     /// <summary>A string or an element is never split, and may have 512 MiB.</summary>
     public const int MaxFrameBytes = 520 << 20;
+
+    /// <summary>The limit on all function libraries of a cluster, and so of a backup.</summary>
+    public const int MaxLibraryBytes = 16 << 20;
 
     internal const uint Version = 1;
     internal const int PreambleBytes = 12;

@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
 
 namespace ShardConsole.Shared.Backup;
 
@@ -8,11 +10,11 @@ namespace ShardConsole.Shared.Backup;
 /// <para>
 /// Persisted: the index of the first element (8 bytes), the collection's element count (8), then strings, each after its length (4).
 /// An element is a list item or set member; a field and its value; a score in decimal and its member; or a stream entry's id and its
-/// fields and values, nested as strings in one string. In a stream's records, its last id comes first.
+/// fields and values, nested as strings in one string. A stream's records begin with its <see cref="StreamState"/>.
 /// </para>
 /// </summary>
-/// <param name="LastId">Empty unless it is a stream.</param>
-public sealed record CollectionPiece(long First, long Count, long Total, ReadOnlyMemory<byte> LastId, List<ReadOnlyMemory<byte>> Strings)
+/// <param name="Stream">Null unless it is a stream.</param>
+public sealed record CollectionPiece(long First, long Count, long Total, StreamState? Stream, List<ReadOnlyMemory<byte>> Strings)
 {
     private const int HeaderBytes = 16;
 
@@ -47,18 +49,17 @@ public sealed record CollectionPiece(long First, long Count, long Total, ReadOnl
         var first = BinaryPrimitives.ReadInt64LittleEndian(key.Value.Span);
         var total = BinaryPrimitives.ReadInt64LittleEndian(key.Value.Span[8..]);
         var strings = Split(key.Value[HeaderBytes..]);
-        var lastId = ReadOnlyMemory<byte>.Empty;
-        if (key.Type == BackupValueType.Stream)
+        StreamState? stream = null;
+        if (key.Type is BackupValueType.Stream or BackupValueType.StreamWithoutCounts)
         {
-            Require(strings.Count % 2 == 1);
-            (lastId, strings) = (strings[0], strings[1..]);
+            stream = TakeStreamState(strings, key.Type, total);
             Require(strings.Where((_, i) => i % 2 == 1).All(entry => Split(entry).Count is > 0 and var count && count % 2 == 0));
         }
 
         var (elements, rest) = Math.DivRem(strings.Count, key.Type is BackupValueType.List or BackupValueType.Set ? 1 : 2);
         Require(rest == 0 && first >= 0 && total >= first && elements <= total - first);
-        Require(elements > 0 || (total == 0 && key.Type == BackupValueType.Stream));
-        return new CollectionPiece(first, elements, total, lastId, strings);
+        Require(elements > 0 || (total == 0 && stream is not null));
+        return new CollectionPiece(first, elements, total, stream, strings);
     }
 
     internal static List<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> bytes)
@@ -74,6 +75,18 @@ public sealed record CollectionPiece(long First, long Count, long Total, ReadOnl
         return strings;
     }
 
+    private static StreamState TakeStreamState(List<ReadOnlyMemory<byte>> strings, BackupValueType type, long total)
+    {
+        var hasCounts = type == BackupValueType.Stream;
+        var length = hasCounts ? 3 : 1;
+        Require(strings.Count >= length);
+        var state = hasCounts
+            ? new StreamState(strings[0], strings[1], strings[2])
+            : new StreamState(strings[0], "0-0"u8.ToArray(), Encoding.ASCII.GetBytes(total.ToString(CultureInfo.InvariantCulture)));
+        strings.RemoveRange(0, length);
+        return state;
+    }
+
     private static void Require(bool condition)
     {
         if (!condition)
@@ -82,3 +95,6 @@ public sealed record CollectionPiece(long First, long Count, long Total, ReadOnl
         }
     }
 }
+
+/// <summary>What a stream has beside its entries, as the arguments of XSETID. Persisted as three strings, in this order.</summary>
+public sealed record StreamState(ReadOnlyMemory<byte> LastId, ReadOnlyMemory<byte> MaxDeletedId, ReadOnlyMemory<byte> EntriesAdded);

@@ -15,7 +15,10 @@ public enum BackupValueType : byte
     List = 3,
     Set = 4,
     SortedSet = 5,
-    Stream = 6,
+
+    /// <summary>Only read: backups of version 0.6 and earlier have it.</summary>
+    StreamWithoutCounts = 6,
+    Stream = 7,
 }
 
 /// <param name="ExpiresAtMs">Unix milliseconds; 0 if the key does not expire.</param>

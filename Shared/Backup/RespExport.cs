@@ -4,7 +4,7 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Shared.Backup;
 
-/// <summary>Turns keys into the commands that create them. Expiries are absolute, which needs Redis 6.2 or any Valkey.</summary>
+/// <summary>Turns keys into the commands that create them. They need Redis 7.0 or any Valkey.</summary>
 public static class RespExport
 {
     /// <summary>
@@ -44,13 +44,7 @@ public static class RespExport
         {
             foreach (var command in CommandsOf(key))
             {
-                WriteLength(output, '*', command.Length);
-                foreach (var argument in command)
-                {
-                    WriteLength(output, '$', argument.Length);
-                    output.Write(argument.Span);
-                    output.Write("\r\n"u8);
-                }
+                WriteCommand(output, command);
             }
 
             count += key.StartsKey ? 1 : 0;
@@ -58,6 +52,10 @@ public static class RespExport
 
         return count;
     }
+
+    /// <summary>Writes the command that loads a function library.</summary>
+    public static void WriteLibrary(Stream output, byte[] source) =>
+        WriteCommand(output, [Ascii("FUNCTION"), Ascii("LOAD"), Ascii("REPLACE"), source]);
 
     /// <exception cref="StartupException">The standard output is a terminal, which binary values could control.</exception>
     public static Stream OpenStandardOutput() => Console.IsOutputRedirected
@@ -71,16 +69,31 @@ public static class RespExport
             yield return [Ascii("XADD"), key, entry[0], .. CollectionPiece.Split(entry[1])];
         }
 
-        // Adding and deleting an entry restores a last id that outlived its entry, and creates an empty stream. 0-0 cannot be added.
-        if (piece.IsLast && (piece.Count == 0 || !piece.Strings[^2].Span.SequenceEqual(piece.LastId.Span)))
+        // Only XADD creates a stream, so an empty one gets an entry that is trimmed at once.
+        if (piece.Total == 0)
         {
-            var id = piece.LastId.Span.SequenceEqual("0-0"u8) ? Ascii("0-1") : piece.LastId;
-            yield return [Ascii("XADD"), key, id, Ascii(""), Ascii("")];
-            yield return [Ascii("XDEL"), key, id];
+            yield return [Ascii("XADD"), key, Ascii("MAXLEN"), Ascii("0"), Ascii("0-1"), Ascii(""), Ascii("")];
+        }
+
+        if (piece is { IsLast: true, Stream: { } stream })
+        {
+            ReadOnlyMemory<byte>[] counts = [Ascii("ENTRIESADDED"), stream.EntriesAdded, Ascii("MAXDELETEDID"), stream.MaxDeletedId];
+            yield return [Ascii("XSETID"), key, stream.LastId, .. counts];
         }
     }
 
     private static byte[] Ascii(string text) => Encoding.ASCII.GetBytes(text);
+
+    private static void WriteCommand(Stream output, ReadOnlyMemory<byte>[] command)
+    {
+        WriteLength(output, '*', command.Length);
+        foreach (var argument in command)
+        {
+            WriteLength(output, '$', argument.Length);
+            output.Write(argument.Span);
+            output.Write("\r\n"u8);
+        }
+    }
 
     private static void WriteLength(Stream output, char prefix, int length)
     {

@@ -20,7 +20,11 @@ public sealed record NodeAddresses(string Host, int ClientPort, int PeerPort, in
 /// <param name="Zone">Failure zone label; empty where there is none.</param>
 /// <param name="Capacity">What utilisation is divided by.</param>
 /// <param name="Addresses">Where it is reached.</param>
-public sealed record Member(NodeId Id, string Name, string Zone, NodeCapacity Capacity, NodeAddresses Addresses);
+public sealed record Member(NodeId Id, string Name, string Zone, NodeCapacity Capacity, NodeAddresses Addresses)
+{
+    /// <summary>What replicas are spread over: the zone, or without one the host.</summary>
+    public string FailureDomain() => Zone.Length > 0 ? Zone : Addresses.Host;
+}
 
 /// <summary>How a cluster is founded: entry 1 of the meta group, the same on every node.</summary>
 public sealed record Genesis(

@@ -35,7 +35,7 @@ public sealed class ReplicaSpread(IReadOnlyList<Member> members)
         return shard;
     }
 
-    /// <summary>So many members, each from a zone of which fewest were chosen before it; of these the first. A member without a zone stands alone.</summary>
+    /// <summary>So many members, each from a zone of which fewest were chosen before it; of these the first. For a member without a zone, its host counts as one.</summary>
     /// <param name="chosen">Those that are chosen already.</param>
     /// <param name="others">The others, best first.</param>
     public static IReadOnlyList<Member> OverZones(IEnumerable<Member> chosen, IEnumerable<Member> others, int count)
@@ -43,7 +43,7 @@ public sealed class ReplicaSpread(IReadOnlyList<Member> members)
         var (taken, left) = (chosen.ToList(), others.ToList());
         while (taken.Count < count)
         {
-            var next = left.MinBy(m => m.Zone.Length > 0 ? taken.Count(t => t.Zone == m.Zone) : 0)!;
+            var next = left.MinBy(m => taken.Count(t => t.FailureDomain() == m.FailureDomain()))!;
             taken.Add(next);
             left.Remove(next);
         }

@@ -40,13 +40,17 @@ public sealed record MigrationStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? ExpectedStallMs { get; init; }
 
-    /// <summary>The source's longest measured silence around the handover, in ms.</summary>
+    /// <summary>For how long the source's writes were held, or its longest measured silence around the handover, in ms.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? StallMs { get; init; }
 
     /// <summary>The stall or failover for which the job paused rebalancing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Harm { get; init; }
+
+    /// <summary>How its job on Valkey or Redis was verified; null before the handover.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public KeyVerification? Verification { get; init; }
 
     /// <summary>For a rollback, the migration that it undoes; otherwise 0.</summary>
     public ulong Base { get; init; }

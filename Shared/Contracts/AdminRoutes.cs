@@ -21,7 +21,7 @@ public static class AdminRoutes
     /// <summary>GET: array of <see cref="MigrationStatus"/>, newest first; with ?after=N without those that had ended at index N of the meta group's log; POST <see cref="StartMigration"/>: <see cref="MetaAnswer"/> with 202, 409 when refused, 421 <see cref="NotMetaLeader"/>.</summary>
     public const string Migrations = "/v1/migrations";
 
-    /// <summary>POST <see cref="Contracts.StartMigrations"/>: <see cref="StartedMigrations"/> with 202, whatever each of them was answered; 421 <see cref="NotMetaLeader"/>. Older nodes do not know it.</summary>
+    /// <summary>POST <see cref="Contracts.StartMigrations"/>: <see cref="StartedMigrations"/> with 202, whatever each of them was answered; 421 <see cref="NotMetaLeader"/>.</summary>
     public const string StartMigrations = "/v1/migrations/batch";
 
     /// <summary>GET: array of <see cref="ReplicaChangeStatus"/>, newest first. POST <see cref="ChangeMigration"/> to /v1/replicas/{id}/cancel: <see cref="MetaAnswer"/>.</summary>

@@ -14,6 +14,6 @@ public sealed record GossipedMigration(ulong Id, MigrationPhase Phase, long Copi
 /// <param name="IsTruncated">The list is as long as gossip allows, so older migrations may be missing.</param>
 public sealed record GossipedMigrations(NodeId ReportedBy, long AgeMs, ImmutableArray<GossipedMigration> Migrations, bool IsTruncated)
 {
-    /// <summary>GET at a node's admin port; 503 until a replica of the meta group has been heard. Older nodes answer 404.</summary>
+    /// <summary>GET at a node's admin port; 503 until a replica of the meta group has been heard.</summary>
     public const string Route = "/v1/gossip/migrations";
 }

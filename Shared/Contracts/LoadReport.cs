@@ -57,7 +57,7 @@ public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulon
 /// <summary>One replica's state on a node.</summary>
 public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last)
 {
-    /// <summary>Of a leader: it was elected because the previous one had gone silent. Null from followers and older versions.</summary>
+    /// <summary>Of a leader: it was elected because the previous one had gone silent. Null from followers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? FailedOver { get; init; }
 }
@@ -67,25 +67,22 @@ public sealed record NodeStatus(
     ulong Epoch, ulong MapDigest, NodeUse Use, long ConnectedClients, NodeId MetaLeader, bool Halted,
     ImmutableArray<ReplicaStatus> Replicas, ImmutableArray<MigrationStatus> Migrations)
 {
-    /// <summary>What needs an operator. Null from an older node.</summary>
+    /// <summary>What needs an operator.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
 
-    /// <summary>Where the node is reached now, so that the control plane finds nodes that have all moved. Null from older versions.</summary>
+    /// <summary>Where the node is reached now, so that the control plane finds nodes that have all moved.</summary>
     public NodeAddresses? Addresses { get; init; }
 
-    /// <summary>The limits that the node has measured. Null from older versions.</summary>
+    /// <summary>The limits that the node has measured.</summary>
     public MeasuredCapacity? Measured { get; init; }
 
-    /// <summary>The node evicts keys at its memory limit by design. Older versions omit it.</summary>
+    /// <summary>The node evicts keys at its memory limit by design.</summary>
     public bool Evicts { get; init; }
 
-    /// <summary>
-    /// The utilisation above which the node refuses moves while it leads the meta group; 0 if it follows the control plane's limits.
-    /// Null from older versions, which never follow them.
-    /// </summary>
-    public int? OwnComfortPercent { get; init; }
+    /// <summary>The utilisation above which the node refuses moves while it leads the meta group; 0 if it follows the control plane's limits.</summary>
+    public int OwnComfortPercent { get; init; }
 
-    /// <summary>Only in load reports. Null from older versions.</summary>
+    /// <summary>Only in load reports.</summary>
     public NodeAccount? Account { get; init; }
 }
 

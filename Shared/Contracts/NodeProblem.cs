@@ -11,6 +11,9 @@ public sealed record NodeProblem(string Title, string Detail, bool IsFault = fal
     /// <summary>The title for a Raft group without a leader. It is on the wire, so never rename it.</summary>
     public const string NoQuorum = "No quorum";
 
+    /// <summary>The title for a node that holds the only copy of some writes. It is on the wire, so never rename it.</summary>
+    public const string LostWrites = "Acknowledged writes remain only";
+
     /// <summary>What it means for the cluster's status. A fault degrades it at least.</summary>
     public Impact Impact { get; init; }
 

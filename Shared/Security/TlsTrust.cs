@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -5,8 +6,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace ShardConsole.Shared.Security;
 
 /// <summary>
-/// Whom the programs of one cluster trust when they call one another: certificates that these roots have signed, or that are among them, and no others. Names are not
-/// compared: nodes are known by addresses that change, and prove the cluster key inside of the connection. Safe for concurrent use.
+/// Trusts the certificates that these roots have signed, or that are among them, and no others. Only <see cref="RequireHost"/> also
+/// checks the name. Safe for concurrent use.
 /// </summary>
 public sealed class TlsTrust
 {
@@ -48,6 +49,33 @@ public sealed class TlsTrust
     /// <exception cref="AuthenticationException">The certificate is not trusted.</exception>
     public bool Require(X509Certificate? certificate, X509Chain? shown) =>
         WhyNot(certificate, shown) is { } reason ? throw new AuthenticationException(reason) : true;
+
+    /// <summary>
+    /// A validation callback that also requires the certificate to name the host that was dialled. Otherwise any holder of a certificate
+    /// from the same CA could pose as that host.
+    /// </summary>
+    /// <exception cref="AuthenticationException">The certificate is not trusted, or is for another host.</exception>
+    public bool RequireHost(object sender, X509Certificate? certificate, X509Chain? shown, SslPolicyErrors errors)
+    {
+        Require(certificate, shown);
+        if (!errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+        {
+            return true;
+        }
+
+        var host = ((SslStream)sender).TargetHostName;
+        throw new AuthenticationException(
+            $"The certificate \"{certificate!.Subject}\" is not valid for {host}: it names {NamesOf((X509Certificate2)certificate)}. "
+            + $"Add {host} to its subject alternative names, or use one of its names in --announce and --seed-admin.");
+    }
+
+    private static string NamesOf(X509Certificate2 certificate)
+    {
+        var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(extension => extension.EnumerateDnsNames().Concat(extension.EnumerateIPAddresses().Select(ip => ip.ToString())))
+            .ToList();
+        return names.Count > 0 ? string.Join(", ", names) : "no host";
+    }
 
     private string? WhyNot(X509Certificate? certificate, X509Chain? shown)
     {

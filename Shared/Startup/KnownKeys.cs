@@ -16,13 +16,11 @@ public sealed class KnownKeys(IReadOnlyList<string> known)
     public bool IsNearMiss(string key) =>
         !Contains(key) && Nearest(key) is var nearest && (Distance(key, nearest) <= 2 || IsSame(key, Leaf(nearest)));
 
-    /// <summary>The warning for an unknown key. It never holds the value, which may be a secret.</summary>
-    /// <param name="spell">Turns a key into the form in which the user writes it; null: as it is.</param>
-    public string Warning(SettingKey unknown, Func<string, string>? spell = null)
-    {
-        spell ??= key => key;
-        return $"{unknown.Origin}: {spell(unknown.Key)} is unknown and is ignored. Did you mean {spell(Nearest(unknown.Key))}?";
-    }
+    public KnownKeys With(IEnumerable<string> more) => new([.. known, .. more]);
+
+    /// <summary>The error for an unknown key of a file. It never holds the value, which may be a secret.</summary>
+    public string Refusal(SettingKey unknown) =>
+        $"{unknown.Origin}: {unknown.Key} is not a setting. Did you mean {Nearest(unknown.Key)}? Correct it or remove it.";
 
     /// <summary>The known name that was probably meant. A correct name in the wrong section counts as two typing errors.</summary>
     public string Nearest(string key) => known
@@ -30,7 +28,11 @@ public sealed class KnownKeys(IReadOnlyList<string> known)
         .Zip(known, (candidate, name) => (Key: candidate, Cost: IsSame(Leaf(name), Leaf(key))
             ? Math.Min(2, Distance(key, candidate))
             : Distance(key, candidate) + (name.EndsWith(':') ? 0.5 : 0)))
+        .Where(candidate => !IsBelowWildcard(candidate.Key) || (key.Contains(':', StringComparison.Ordinal) && candidate.Cost < 3))
         .MinBy(candidate => candidate.Cost).Key;
+
+    // Every word is a valid key there, so it is suggested only for a misspelt section.
+    private bool IsBelowWildcard(string key) => !known.Contains(key);
 
     private static string Leaf(string key) => key[(key.LastIndexOf(':') + 1)..];
 

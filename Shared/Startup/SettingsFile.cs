@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace ShardConsole.Shared.Startup;
 
-/// <summary>A configuration key and where it is set: a file and line, or a variable.</summary>
+/// <summary>A configuration key and where it is set: a file and line.</summary>
 public sealed record SettingKey(string Key, string Origin);
 
 /// <summary>Checks appsettings.json before the framework reads it, because the framework's errors name no line.</summary>

@@ -8,7 +8,7 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// The large matrices, of which the tests run a sample: one node and three nodes that die at each of their first fsyncs, kills of each role in each phase of
-/// migrations, a rolling upgrade from each released commit, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
+/// migrations, a rolling upgrade from the previous release, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
 /// </summary>
 internal static partial class SoakBench
 {
@@ -25,7 +25,7 @@ internal static partial class SoakBench
         var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
         var clusters = Given.Whole("--clusters", 12, "Clusters of real nodes with tiny thresholds");
         var repeats = Given.Whole("--repeats", 30, "Rounds of the default tier's tests that use real processes, sockets or time");
-        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices", "console", "week", "flakes");
+        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices", "console", "week", "moves", "flakes");
         var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, repeats, seed, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(repeats), given.GetValue(seed), given.GetValue(only)));
         return command;
@@ -47,6 +47,7 @@ internal static partial class SoakBench
             new("loop", loops / 5, "Unit.ControlPlane", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("console", 4 * seeds, "Components", OfClass("ExplorerTests"), [("SHARDCONSOLE_SOAK_FIRST", seed), ("SHARDCONSOLE_SOAK_CASES", 4 * seeds)]),
             new("week", 2 * seeds, "Unit.ControlPlane", OfClass("OperatorWeekTests"), [("SHARDCONSOLE_SOAK_FIRST", seed), ("SHARDCONSOLE_SOAK_CASES", 2 * seeds)]),
+            new("moves", 2 * seeds, "EndToEnd", ["-preEnumerateTheories", .. OfClass("MoveFidelityTests")], [("SHARDCONSOLE_SOAK_FIRST", seed), ("SHARDCONSOLE_SOAK_CASES", seeds)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--thresholds", "drawn", "--profile", p], [])),

@@ -24,6 +24,7 @@ spec:
   ports:
     - name: console
       port: 5080
+      appProtocol: https
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -41,7 +42,6 @@ spec:
         app.kubernetes.io/name: shardconsole
         app.kubernetes.io/component: control-plane
     spec:
-      # Service links would set variables that begin with SHARDCONSOLE_, which are read as options.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -70,7 +70,10 @@ spec:
             - --data=/data/control-plane
             - --local-nodes=0
             - --name=local
+            - --node-ca=/etc/tls/ca.crt
             - --seed-admin=shardconsole-node-0.shardconsole-node.$(POD_NAMESPACE).svc:7301,shardconsole-node-1.shardconsole-node.$(POD_NAMESPACE).svc:7301,shardconsole-node-2.shardconsole-node.$(POD_NAMESPACE).svc:7301
+            - --tls-certificate=/etc/tls/tls.crt
+            - --tls-key=/etc/tls/tls.key
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -92,12 +95,14 @@ spec:
             httpGet:
               path: /live
               port: console
+              scheme: HTTPS
             periodSeconds: 5
             failureThreshold: 120
           livenessProbe:
             httpGet:
               path: /live
               port: console
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -105,6 +110,7 @@ spec:
             httpGet:
               path: /health
               port: console
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -126,6 +132,9 @@ spec:
             - name: cluster-key
               mountPath: /etc/shardconsole
               readOnly: true
+            - name: tls
+              mountPath: /etc/tls
+              readOnly: true
       volumes:
         - name: tmp
           emptyDir: {}
@@ -134,4 +143,8 @@ spec:
         - name: cluster-key
           secret:
             secretName: shardconsole-cluster-key
+            defaultMode: 0440
+        - name: tls
+          secret:
+            secretName: shardconsole-tls
             defaultMode: 0440

@@ -51,7 +51,6 @@ spec:
         app.kubernetes.io/name: shardconsole
         app.kubernetes.io/component: node
     spec:
-      # Service links would set variables that begin with SHARDCONSOLE_, which are read as options.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -86,7 +85,11 @@ spec:
             - --data=/data/node
             - --cluster-key-file=/etc/shardconsole/cluster.key
             - --cpu-millicores=$(CPU_MILLICORES)
-            - --control-plane=http://shardconsole-control-plane:5080
+            - --control-plane=https://shardconsole-control-plane:5080
+            - --control-plane-certificate=/etc/tls/ca.crt
+            - --tls-certificate=/etc/tls/tls.crt
+            - --tls-key=/etc/tls/tls.key
+            - --tls-ca=/etc/tls/ca.crt
           env:
             - name: POD_NAME
               valueFrom:
@@ -118,17 +121,19 @@ spec:
               protocol: UDP
             - name: admin
               containerPort: 7301
-          # A node loads all its data before it listens, so it gets an hour to start. With --tls-ca, each probe needs "scheme: HTTPS".
+          # A node loads all its data before it listens, so it gets an hour to start.
           startupProbe:
             httpGet:
               path: /live
               port: admin
+              scheme: HTTPS
             periodSeconds: 5
             failureThreshold: 720
           livenessProbe:
             httpGet:
               path: /live
               port: admin
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -136,6 +141,7 @@ spec:
             httpGet:
               path: /health
               port: admin
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -157,6 +163,9 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /etc/tls
+              readOnly: true
       volumes:
         - name: cluster-key
           secret:
@@ -164,6 +173,10 @@ spec:
             defaultMode: 0440
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            secretName: shardconsole-tls
+            defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -13,6 +13,7 @@ spec:
   ports:
     - name: console
       port: 5080
+      appProtocol: https
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -32,7 +33,6 @@ spec:
         app.kubernetes.io/name: shardconsole
         app.kubernetes.io/component: control-plane
     spec:
-      # Service links would set variables that begin with SHARDCONSOLE_, which are read as options.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -50,6 +50,8 @@ spec:
             - --fleet=redis
             - --name=shardconsole
             - --redis=valkey:6379
+            - --tls-certificate=/etc/tls/tls.crt
+            - --tls-key=/etc/tls/tls.key
           env:
             - name: POD_NAMESPACE
               valueFrom:
@@ -62,12 +64,14 @@ spec:
             httpGet:
               path: /live
               port: console
+              scheme: HTTPS
             periodSeconds: 5
             failureThreshold: 120
           livenessProbe:
             httpGet:
               path: /live
               port: console
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -75,6 +79,7 @@ spec:
             httpGet:
               path: /health
               port: console
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
@@ -93,9 +98,16 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /etc/tls
+              readOnly: true
       volumes:
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            secretName: shardconsole-tls
+            defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,4 +1,5 @@
 # A control plane that watches the Valkey or Redis Cluster at valkey:6379. For other settings, use the chart in deploy/helm.
+# Create the secret shardconsole-tls first: see docs/operations/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

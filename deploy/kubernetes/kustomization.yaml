@@ -1,4 +1,4 @@
-# Create the secrets shardconsole-cluster-key and shardconsole-client-password first: see docs/operations/install.md.
+# Create the secrets shardconsole-cluster-key, shardconsole-client-password and shardconsole-tls first: see docs/operations/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

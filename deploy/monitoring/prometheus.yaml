@@ -9,6 +9,9 @@ rule_files:
 
 scrape_configs:
   - job_name: shardconsole-control-plane
+    scheme: https
+    tls_config:
+      ca_file: /etc/prometheus/shardconsole-ca.crt
     # With --protect-metrics:
     # authorization:
     #   credentials_file: /etc/prometheus/shardconsole.key
@@ -17,5 +20,8 @@ scrape_configs:
 
   # Remove this job for a Valkey or Redis Cluster.
   - job_name: shardconsole-node
+    scheme: https
+    tls_config:
+      ca_file: /etc/prometheus/shardconsole-ca.crt
     static_configs:
       - targets: ["10.0.0.1:7301", "10.0.0.2:7301", "10.0.0.3:7301"]

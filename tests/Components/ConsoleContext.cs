@@ -50,7 +50,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IHorizonQueries>(Horizons).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<ISettingsDesk>(Settings);
         Services.AddSingleton<IDbContextFactory<ControlPlaneDb>>(database);
         Services.AddSingleton<AuditTrail>().AddSingleton<UserStore>().AddSingleton<SessionStore>().AddSingleton<ApiKeyStore>().AddSingleton(new SecurityOptions());
-        Services.AddSingleton(new OidcOptions()).AddSingleton(QuickPasswords.Hasher);
+        Services.AddSingleton(new OidcOptions()).AddSingleton(QuickPasswords.Hasher).AddSingleton<AccessChanges>();
         Services.AddSingleton<EndpointDataSource>(new DefaultEndpointDataSource(Endpoints.Of("/api/v1/plans/{id}/approve", "POST", "plans", "Approves a plan", Roles.Viewer, Roles.Operator), Endpoints.Of("/api/v1/nodes", "GET", "cluster", "All nodes", Roles.Viewer)));
         var webhooks = new WebhookOptions();
         Services.AddSingleton<IWebhookDesk>(p =>

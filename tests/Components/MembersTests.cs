@@ -205,10 +205,10 @@ public sealed class MembersTests : ConsoleContext
     }
 
     [Fact]
-    public async Task An_old_link_to_a_member_opens_its_row_from_which_its_replicas_are_planned_away()
+    public async Task A_link_to_a_member_opens_its_row_from_which_its_replicas_are_planned_away()
     {
         var address = Services.GetRequiredService<NavigationManager>();
-        address.NavigateTo("/fleet?view=members&node=n2");
+        address.NavigateTo("/fleet?node=n2");
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<FleetPage>("operator");
         Assert.Equal("n2", page.Find("table.nodes tr.open b").TextContent);
@@ -223,7 +223,7 @@ public sealed class MembersTests : ConsoleContext
 
     private IRenderedComponent<FleetPage> Page(string role)
     {
-        Services.GetRequiredService<NavigationManager>().NavigateTo("/fleet?view=members");
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/fleet");
         return RenderAs<FleetPage>(role);
     }
 }

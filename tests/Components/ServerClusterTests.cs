@@ -63,7 +63,6 @@ public sealed class ServerClusterTests : ConsoleContext
         Assert.Contains(Urls.Doctor, links);
         Assert.DoesNotContain(Urls.Integrity, links);
         Shows(At<IntegrityPage>("/integrity"), Unsupported.Integrity);
-        Shows(At<FleetPage>("/fleet?view=members"), Unsupported.Membership);
         Shows(At<HeatmapPage>("/heatmap?metric=reads"), Unsupported.Commands);
         Cluster.Shape = summary => summary;
         Shows(At<DoctorPage>("/doctor"), Unsupported.Doctor);

@@ -1,5 +1,6 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using ShardConsole.Components.Fakes;
@@ -12,6 +13,7 @@ using ShardConsole.ControlPlane.Dashboard.Pages.Access;
 using ShardConsole.ControlPlane.Dashboard.Pages.Audit;
 using ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
 using ShardConsole.ControlPlane.Dashboard.Pages.Quality;
+using ShardConsole.ControlPlane.Platform.Data;
 using TestContext = Xunit.TestContext;
 
 namespace ShardConsole.Components;
@@ -77,6 +79,7 @@ public sealed class TrustTests : ConsoleContext
     [Fact]
     public async Task A_new_key_is_shown_once_and_revoking_it_needs_a_reason()
     {
+        await Services.GetRequiredService<UserStore>().AddAsync("ops-1", "a long password 1", Roles.Administrator, Stop);
         var dialogs = Render<MudDialogProvider>();
         Services.GetRequiredService<NavigationManager>().NavigateTo("/access?tab=keys");
         var page = RenderAs<AccessPage>("administrator");
@@ -100,6 +103,22 @@ public sealed class TrustTests : ConsoleContext
         await opening;
         Assert.Null(await Keys.FindAsync(secret, Stop));
         Assert.Equal(["key-revoked", "key-created"], (await Trail.ListAsync(0, 10, Stop)).Select(r => r.Action));
+    }
+
+    [Theory]
+    [InlineData(1, "Active")]
+    [InlineData(25, "Owner must sign in")]
+    public async Task A_key_says_when_its_owner_has_to_sign_on_again(int daysAgo, string state)
+    {
+        var time = Services.GetRequiredService<TimeProvider>();
+        await using var db = await Services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>().CreateDbContextAsync(Stop);
+        var credential = new ProviderIdentity("https://login.test", "1001").Credential;
+        db.Users.Add(new UserRow { Name = "ann", PasswordHash = credential, SignedInAt = time.GetUtcNow().AddDays(-daysAgo) });
+        await db.SaveChangesAsync(Stop);
+        await Keys.CreateAsync("deploy", Roles.Viewer, "ann", TimeSpan.FromDays(90), Stop);
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/access?tab=keys");
+
+        Assert.Contains(state, TextOf(RenderAs<AccessPage>("administrator")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -228,7 +247,7 @@ public sealed class TrustTests : ConsoleContext
     {
         Assert.DoesNotContain("Forced", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
 
-        await Settings.SaveAsync(Settings.Values with { ForecastModel = "theta" }, null, "ops-1", "", CancellationToken.None);
+        await Settings.SaveAsync(Settings.Values with { ForecastModel = "holt-winters" }, null, "ops-1", "", CancellationToken.None);
         Assert.Equal("Forced: Damped Holt-Winters", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
 
         var page = RenderAs<QualityPage>("administrator");

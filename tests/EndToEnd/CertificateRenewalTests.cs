@@ -17,7 +17,7 @@ public sealed class CertificateRenewalTests : IDisposable
     public async Task A_CA_file_without_the_root_is_logged_and_new_files_apply_without_a_restart()
     {
         using var authority = new TestAuthority(TimeProvider.System.GetUtcNow());
-        authority.Issue("CN=old", In("node.pem"), In("node.key"));
+        authority.Issue("CN=old", In("node.pem"), In("node.key"), host: "127.0.0.1");
         await File.WriteAllTextAsync(In("ca.pem"), authority.IntermediatePem);
         await File.WriteAllTextAsync(In("cluster.key"), RandomNumberGenerator.GetHexString(32));
         var ports = FreePorts.Take(8).Chunk(4).ToList();
@@ -34,7 +34,7 @@ public sealed class CertificateRenewalTests : IDisposable
         await File.WriteAllTextAsync(In("ca.pem"), authority.RootPem);
         await UntilAsync("the cluster serves", async () => await GetAsync(first, AdminRoutes.Health, "CN=old") == "ok");
 
-        authority.Issue("CN=new", In("node.pem"), In("node.key"));
+        authority.Issue("CN=new", In("node.pem"), In("node.key"), host: "127.0.0.1");
         await UntilAsync("the new certificate is served", async () =>
             (await GetAsync(first, AdminRoutes.Metrics, "CN=new")).Contains("_certificate_expiry_seconds{file=\"tls-certificate\"} 7"));
     }

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.EndToEnd;
 
@@ -51,6 +51,15 @@ public sealed class ClusterTlsTests : IDisposable
             "both nodes are seen", async () => Rows(await rest.GetAsync("/api/v1/nodes")) is { Count: 2 } nodes
                 && nodes.TrueForAll(n => n.GetProperty("state").GetString() == "alive"),
             () => console.Output + Output());
+
+        // The certificate names only the address, so the cluster key must not be sent to the same node under another name.
+        await using var misled = await ConsoleProcess.StartAsync(
+            "--local-nodes", "0", "--seed-admin", $"localhost:{ports[0][3]}",
+            "--node-ca", Path("ca.pem"), "--cluster-key-file", clusterKey);
+        await Eventually.TrueAsync(
+            "the log names the cause",
+            () => Task.FromResult(misled.Output.Contains("is not valid for localhost: it names 127.0.0.1.", StringComparison.Ordinal)),
+            () => misled.Output);
         await first.TerminateAsync();
         await second.TerminateAsync();
     }
@@ -69,15 +78,8 @@ public sealed class ClusterTlsTests : IDisposable
 
     private void Write()
     {
-        var now = TimeProvider.System.GetUtcNow();
-        using var rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var asked = new CertificateRequest("CN=cluster", rootKey, HashAlgorithmName.SHA256);
-        asked.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        using var root = asked.CreateSelfSigned(now.AddDays(-2), now.AddDays(3));
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var node = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256).Create(root, now.AddDays(-1), now.AddDays(2), [1, 2, 3]);
-        File.WriteAllText(Path("ca.pem"), root.ExportCertificatePem());
-        File.WriteAllText(Path("node.pem"), node.ExportCertificatePem());
-        File.WriteAllText(Path("node.key"), key.ExportPkcs8PrivateKeyPem());
+        using var authority = new TestAuthority(TimeProvider.System.GetUtcNow());
+        authority.Issue("CN=node", Path("node.pem"), Path("node.key"), host: "127.0.0.1");
+        File.WriteAllText(Path("ca.pem"), authority.RootPem);
     }
 }

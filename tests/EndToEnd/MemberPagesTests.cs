@@ -34,7 +34,7 @@ public sealed class MemberPagesTests
         await Assertions.Expect(page.Locator("tbody .chip.ok", new() { HasTextString = "in sync" }).Nth(11)).ToBeVisibleAsync();
         await PicturesAsync(page, "integrity-compared");
 
-        await page.GotoAsync(site + "/fleet?view=members");
+        await page.GotoAsync(site + "/fleet");
         await ConfirmAsync(page, page.GetByRole(AriaRole.Button, new() { Name = "Add node", Exact = true }));
         var newcomer = page.Locator("table.tall > tbody > tr", new() { HasTextString = "n4" }).First;
 

@@ -43,9 +43,6 @@ public sealed class MemberTests(ITestOutputHelper output)
             async () => (await MembersAsync(rest)).All(m => Stage(m) == "Serving" && m.GetProperty("leads").GetInt32() == own.Count)
                 && (await MapAsync(rest)).Shards.SelectMany(s => s.Replicas).CountBy(node => node).All(held => held.Value == founded),
             () => console.Output);
-
-        // A script that still asks for the replicas separately keeps working.
-        await rest.PostAsync($"/api/v1/members/{added}/fill", new { reason = "its share" });
         await writer.WaitForMoreAsync(200);
 
         await rest.PostAsync($"/api/v1/members/{added}/drain", new { reason = "it goes again", thenLeave = true });

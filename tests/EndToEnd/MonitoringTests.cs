@@ -57,7 +57,7 @@ public sealed class MonitoringTests : IDisposable
         await UntilAsync(
             "a job has run", async () => (await http.GetStringAsync(metrics)).Contains("{name=\"forecast\",result=\"success\"} "));
         Assert.Empty(await LintAsync(metrics));
-        Assert.Equal(["shardconsole_latency_microseconds"], await LintAsync(At(cluster.Nodes[0], AdminRoutes.Metrics)));
+        Assert.Empty(await LintAsync(At(cluster.Nodes[0], AdminRoutes.Metrics)));
 
         var full = cluster.Nodes[1];
         await full.TerminateAsync();

@@ -252,7 +252,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     [Fact]
     public async Task A_dialog_holds_the_keyboard_and_gives_it_back_to_the_button_in_a_row_that_opened_it()
     {
-        await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/fleet?view=members").ToString());
+        await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/fleet").ToString());
         var drain = page.Locator("main button[title^='Drain n']").First;
         await drain.FocusAsync();
         await page.Keyboard.PressAsync("Enter");

@@ -32,6 +32,40 @@ public sealed partial class StartupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_misspelt_variable_stops_both_programs()
+    {
+        const string Misspelt = "SHARDCONSOLE_PASWORD";
+
+        var ofNode = await FailAsync(NodeProcess.Flags("n1", FreePorts.Take(4), folder), variable: Misspelt);
+        var ofControlPlane = await FailAsync(["--data", folder, "--port", "0", "--base-port", "0"], ConsoleProcess.Program, Misspelt);
+
+        Assert.All([ofNode, ofControlPlane], line => Assert.Contains("Did you mean SHARDCONSOLE_PASSWORD?", line));
+    }
+
+    // No machine has an address of the documentation range, so nothing listens there even if the check fails.
+    [Fact]
+    public async Task An_unsafe_start_is_refused_by_both_programs()
+    {
+        Assert.Contains("--insecure no-password", await FailAsync(["--data", folder, "--bind", "192.0.2.1", "--insecure", "clear-text"]));
+        Assert.Contains("--insecure clear-text", await FailAsync(["--data", folder, "--bind", "192.0.2.1"], ConsoleProcess.Program));
+    }
+
+    [Fact]
+    public async Task The_password_variable_protects_the_client_port()
+    {
+        await using var console = await ConsoleProcess.StartAsync(
+            new Dictionary<string, string> { ["SHARDCONSOLE_PASSWORD"] = "secret" }, "--local-nodes", "1", "--insecure", "clear-text");
+        var port = await Eventually.ValueAsync(
+            "the address for clients",
+            () => Task.FromResult(ForClients().Matches(console.Output).FirstOrDefault()?.Groups[1].Value),
+            () => console.Output);
+        using var client = await RespConnection.OpenAsync(int.Parse(port, CultureInfo.InvariantCulture));
+
+        Assert.StartsWith("-NOAUTH", (await client.ExecuteAsync("GET", "a")).ToString());
+        Assert.Equal("+OK", (await client.ExecuteAsync("AUTH", "secret")).ToString());
+    }
+
+    [Fact]
     public async Task A_value_outside_its_range_is_named()
     {
         var line = await FailAsync([.. NodeProcess.Flags("n1", FreePorts.Take(4), Path.Combine(folder, "n1")), "--segments", "100"]);
@@ -113,7 +147,7 @@ public sealed partial class StartupTests : IDisposable
         await cluster.WaitUntilServingAsync();
     }
 
-    private static async Task<string> FailAsync(IEnumerable<string> arguments, string? program = null)
+    private static async Task<string> FailAsync(IEnumerable<string> arguments, string? program = null, string? variable = null)
     {
         var command = program is null ? NodeProcess.Command : [Install.Checkout.Dotnet, program];
         var start = new ProcessStartInfo(command[0], command[1..])
@@ -124,6 +158,11 @@ public sealed partial class StartupTests : IDisposable
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);
+        }
+
+        if (variable is not null)
+        {
+            start.Environment[variable] = "secret";
         }
 
         using var process = Process.Start(start)!;

@@ -24,7 +24,7 @@ public sealed class TerminalStartTests
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            Environment = { ["TERM"] = "dumb", ["SHELL"] = "/bin/sh", ["SHARDCONSOLE_ZONEE"] = "misspelt" },
+            Environment = { ["TERM"] = "dumb", ["SHELL"] = "/bin/sh" },
         })!;
         try
         {
@@ -52,7 +52,6 @@ public sealed class TerminalStartTests
             await terminal.WaitForExitAsync(guard.Token);
 
             Assert.Equal(0, terminal.ExitCode);
-            Assert.Contains("Did you mean SHARDCONSOLE_ZONE?", screen, StringComparison.Ordinal);
             Assert.DoesNotMatch(@"Z \S*info\S*: ", screen);
         }
         finally

@@ -53,8 +53,7 @@ public sealed class UnattendedStartTests
 
         var entries = (await log).Trim().Split('\n').Select(line => JsonSerializer.Deserialize<LogEntry>(line)!).ToList();
         Assert.All(entries, entry => Assert.Matches(Timestamp, entry.Timestamp));
-        Assert.Contains(entries, entry => entry.LogLevel == "Warning" && entry.Message.EndsWith("SHARDCONSOLE_ControlPlane__Name?"));
-        Assert.Contains(entries, entry => entry is { LogLevel: "Warning", Category: "n1" } && entry.Message.EndsWith("SHARDCONSOLE_ZONE?"));
+        Assert.Contains(entries, entry => entry.Category == "n1");
         Assert.DoesNotContain(Key, await log, StringComparison.Ordinal);
     }
 
@@ -67,8 +66,8 @@ public sealed class UnattendedStartTests
             {
                 ["SHARDCONSOLE_Security__AdminKey"] = Key,
                 ["SHARDCONSOLE_KEY"] = Key,
-                ["SHARDCONSOLE_ControlPlane__Nme"] = "misspelt",
-                ["SHARDCONSOLE_ZONES"] = "misspelt",
+                ["SHARDCONSOLE_PORT"] = "tcp://127.0.0.1:1",
+                ["SHARDCONSOLE_SERVICE_HOST"] = "127.0.0.1",
             },
         })!;
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data;
 using System.Globalization;
 using Microsoft.EntityFrameworkCore;
@@ -38,7 +39,9 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
     private const string HeadName = "audit-head";
 
     private const int VerifyBatch = 2000;
+    private const int MaxDeferred = 1000;
     private readonly SemaphoreSlim one = new(1, 1);
+    private readonly ConcurrentQueue<AuditEntry> deferred = new();
     private int saves;
 
     /// <summary>Grows with every change that this process has saved.</summary>
@@ -55,6 +58,39 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
         await SaveWithAsync(db, [entry], cancellation);
     }
 
+    /// <summary>Adds a row about something that has already happened. On a full disk, it waits in memory for the next save.</summary>
+    public async Task AddOrDeferAsync(AuditEntry entry, CancellationToken cancellation)
+    {
+        try
+        {
+            await AddAsync(entry, cancellation);
+        }
+        catch (Exception e) when (StorageFault.Is(e) && deferred.Count < MaxDeferred)
+        {
+            var at = time.GetUtcNow().ToString("u", CultureInfo.InvariantCulture);
+            deferred.Enqueue(entry with { Detail = $"{entry.Detail} (at {at}; stored late, because the disk was full)" });
+        }
+    }
+
+    /// <summary>Stores the rows that wait in memory, unless the disk is still full.</summary>
+    public async Task MaybeSaveDeferredAsync(CancellationToken cancellation)
+    {
+        if (deferred.IsEmpty)
+        {
+            return;
+        }
+
+        try
+        {
+            await using var db = await dbs.CreateDbContextAsync(cancellation);
+            await SaveWithAsync(db, [], cancellation);
+        }
+        catch (Exception e) when (StorageFault.Is(e))
+        {
+            // They keep waiting.
+        }
+    }
+
     /// <summary>Saves what a context has changed together with the rows that say so: both are kept or neither.</summary>
     /// <exception cref="DbUpdateException">Nothing was kept.</exception>
     public async Task SaveWithAsync(ControlPlaneDb db, IReadOnlyList<AuditEntry> entries, CancellationToken cancellation)
@@ -65,13 +101,15 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
             // A command beside the control plane appends too. Its transaction waits for this one.
             await using var transaction = await db.Database.BeginTransactionAsync(IsolationLevel.Serializable, cancellation);
 
-            if (entries.Count > 0)
+            var late = deferred.ToArray();
+            if (late.Length + entries.Count > 0)
             {
-                await AppendAsync(db, entries, cancellation);
+                await AppendAsync(db, [.. late, .. entries], cancellation);
             }
 
             await db.SaveChangesAsync(cancellation);
             await transaction.CommitAsync(CancellationToken.None);
+            Array.ForEach(late, saved => deferred.TryDequeue(out _));
             Interlocked.Increment(ref saves);
         }
         finally

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.EntityFrameworkCore;
@@ -19,10 +19,11 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     /// <summary>What every key begins with, so that it can be found in the wrong places.</summary>
     public const string Prefix = "sck_";
 
-    private const int MaxCached = 1000;
-    private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(10);
+    /// <summary>The caller is not told which, since it has not proven to be anybody.</summary>
+    public const string Refused = "The API key is unknown, revoked or expired, or its owner is disabled or has to sign in again.";
+
     private static readonly TimeSpan UseResolution = TimeSpan.FromMinutes(1);
-    private readonly ConcurrentDictionary<string, (ApiKey Key, DateTimeOffset Until)> cache = new();
+    private readonly SecurityOptions options = options ?? new();
 
     /// <summary>Whether a text has the form of a key: the prefix and 64 hexadecimal digits.</summary>
     public static bool IsWellFormed(string secret) =>
@@ -66,15 +67,11 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     public async Task<bool> RevokeAsync(long id, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var revoked = await db.ApiKeys.Where(k => k.Id == id).ExecuteDeleteAsync(cancellation) > 0;
-        cache.Clear();
-        return revoked;
+        return await db.ApiKeys.Where(k => k.Id == id).ExecuteDeleteAsync(cancellation) > 0;
     }
 
-    /// <summary>Looks every key up again at its next use: a person was changed or removed.</summary>
-    public void Forget() => cache.Clear();
-
-    /// <summary>The key of a secret, if it exists, has not expired, and the person for whom it acts is not disabled. Its role is that person's where that one is the lesser.</summary>
+    /// <summary>The key of a secret, with at most its owner's role. Null unless the key is valid and its owner has access.</summary>
+    /// <remarks>Nothing is cached, so a change of the key or its owner counts from the next request.</remarks>
     public async Task<ApiKey?> FindAsync(string secret, CancellationToken cancellation)
     {
         if (!IsWellFormed(secret))
@@ -84,40 +81,32 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
 
         var now = time.GetUtcNow();
         var hash = Hash(secret);
-        if (cache.TryGetValue(hash, out var cached) && cached.Until > now)
-        {
-            return cached.Key.ExpiresAt > now ? cached.Key : null;
-        }
-
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var row = await db.ApiKeys.FirstOrDefaultAsync(k => k.Hash == hash, cancellation);
+        var row = await db.ApiKeys.AsNoTracking().FirstOrDefaultAsync(k => k.Hash == hash, cancellation);
         if (row is null || row.ExpiresAt <= now)
         {
             return null;
         }
 
-        var person = row.Person.Length > 0 ? row.Person : row.CreatedBy;
-        var user = await db.Users.AsNoTracking().FirstOrDefaultAsync(u => u.Name == person, cancellation);
-        if (!await OwnerHasAccessAsync(db, row, user, now, cancellation))
+        var key = ToKey(row);
+        if (await db.Users.AsNoTracking().FirstOrDefaultAsync(u => u.Name == key.Person, cancellation) is not { } user)
         {
             return null;
         }
 
-        if (row.LastUsedAt is null || now - row.LastUsedAt > UseResolution)
+        var owner = UserStore.ToUser(user);
+        if (!KeyOwnership.Owns(owner, key) || !await HasAccessAsync(db, owner, key, now, cancellation))
         {
-            row.LastUsedAt = now;
-            await db.SaveChangesAsync(cancellation);
+            return null;
         }
 
-        if (cache.Count >= MaxCached)
+        if (key.LastUsedAt is null || now - key.LastUsedAt > UseResolution)
         {
-            cache.Clear();
+            key = key with { LastUsedAt = now };
+            await RecordUseAsync(db, key, cancellation);
         }
 
-        // Who was an administrator once would else remain one by a key.
-        var key = ToKey(row) with { Role = user is null ? row.Role : Roles.Lesser(row.Role, user.Role) };
-        cache[hash] = (key, now + CacheTime);
-        return key;
+        return key with { Role = Roles.Lesser(key.Role, owner.Role) };
     }
 
     /// <summary>Why no key was made.</summary>
@@ -126,24 +115,33 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     /// <summary>What the audit tells of a new key.</summary>
     public static string WordsOf(ApiKey key) => $"{key.Role}, expires {key.ExpiresAt:u}, {(key.Scopes.Count == 0 ? "all scopes" : string.Join(' ', key.Scopes))}";
 
-    private async Task<bool> OwnerHasAccessAsync(
-        ControlPlaneDb db, ApiKeyRow key, UserRow? owner, DateTimeOffset now, CancellationToken cancellation)
+    private static async Task RecordUseAsync(ControlPlaneDb db, ApiKey key, CancellationToken cancellation)
     {
-        var localAccounts = options?.LocalAccounts ?? true;
-        if (owner is null)
+        try
         {
-            // An open page outlasts a rename by seconds. A key that it creates then has no owner who could be disabled.
-            return localAccounts && !PersonName.HasTag(key.Person);
+            await db.ApiKeys.Where(k => k.Id == key.Id)
+                .ExecuteUpdateAsync(k => k.SetProperty(row => row.LastUsedAt, key.LastUsedAt), cancellation);
         }
+        catch (DbException)
+        {
+            // A full disk must not lock out the programs that watch it.
+        }
+    }
 
-        if (owner.Disabled || owner.Role == ProviderAccounts.NoRole)
+    private async Task<bool> HasAccessAsync(ControlPlaneDb db, User owner, ApiKey key, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (owner.Disabled || owner.Role == ProviderAccounts.NoRole || KeyOwnership.SuspendsAt(owner, options) <= now)
         {
             return false;
         }
 
-        return localAccounts || ProviderIdentity.Of(owner) is not null
-            || (await EmergencyAccess.FindAsync(db, now, cancellation) is { } access
-                && access.UserId == owner.Id && key.CreatedAt >= access.Since);
+        if (options.LocalAccounts || owner.Provider is not null)
+        {
+            return true;
+        }
+
+        return await EmergencyAccess.FindAsync(db, now, cancellation) is { } access
+            && access.UserId == owner.Id && key.CreatedAt >= access.Since;
     }
 
     private static string Hash(string secret) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));

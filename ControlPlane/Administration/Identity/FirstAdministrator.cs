@@ -12,8 +12,6 @@ namespace ShardConsole.ControlPlane.Administration.Identity;
 internal sealed partial class FirstAdministrator(
     SecurityOptions options, UserStore users, ApiKeyStore keys, AuditTrail audit, ILogger<FirstAdministrator> log)
 {
-    private const string KeyName = "bootstrap";
-
     /// <exception cref="StartupException">The name, the password or the key is invalid. Nothing was created.</exception>
     public async Task MaybeCreateAsync(CancellationToken cancellation)
     {
@@ -70,8 +68,8 @@ internal sealed partial class FirstAdministrator(
         }
 
         var life = TimeSpan.FromDays(options.MaxKeyDays);
-        var (key, _) = await keys.CreateAsync(KeyName, Roles.Administrator, [], owner, life, null, cancellation, secret);
-        await audit.AddAsync("system", "key-created", KeyName, ApiKeyStore.WordsOf(key!), cancellation);
+        var (key, _) = await keys.CreateAsync(KeyOwnership.FirstKeyName, Roles.Administrator, [], owner, life, null, cancellation, secret);
+        await audit.AddAsync("system", "key-created", key!.Name, ApiKeyStore.WordsOf(key), cancellation);
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Created the administrator {Name} from the startup options")]

@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
 /// <summary>Creates single sign-on users, and updates their name and role at each sign-in. Safe for concurrent use.</summary>
-internal sealed class ProviderAccounts(IDbContextFactory<ControlPlaneDb> dbs, ApiKeyStore keys, AuditTrail audit, TimeProvider time)
+internal sealed class ProviderAccounts(IDbContextFactory<ControlPlaneDb> dbs, AccessChanges changes, AuditTrail audit, TimeProvider time)
 {
     /// <summary>The role of a user who has left all groups. The user's API keys are refused while it lasts. Persisted.</summary>
     public const string NoRole = "none";
@@ -43,8 +43,7 @@ internal sealed class ProviderAccounts(IDbContextFactory<ControlPlaneDb> dbs, Ap
 
             var action = refusal is null ? "signed-in" : "sign-in-failed";
             entries.Add(new AuditEntry(name, action, name, $"{refusal ?? role}; {profile.Identity}"));
-            await audit.SaveWithAsync(db, entries, cancellation);
-            keys.Forget();
+            await changes.CountAsync(audit.SaveWithAsync(db, entries, cancellation));
             return refusal is null ? UserStore.ToUser(row!) : null;
         }
         finally
@@ -63,8 +62,8 @@ internal sealed class ProviderAccounts(IDbContextFactory<ControlPlaneDb> dbs, Ap
         }
 
         await db.Sessions.Where(s => s.UserId == row.Id).ExecuteDeleteAsync(cancellation);
-        string?[] changes = [row.Name == name ? null : $"renamed from {row.Name}", row.Role == role ? null : $"role {role}"];
+        string?[] parts = [row.Name == name ? null : $"renamed from {row.Name}", row.Role == role ? null : $"role {role}"];
         (row.Name, row.Role, row.Stamp) = (name, role, UserStore.NewStamp());
-        return new AuditEntry(name, "user-changed", name, $"{string.Join(", ", changes.OfType<string>())}, by the identity provider");
+        return new AuditEntry(name, "user-changed", name, $"{string.Join(", ", parts.OfType<string>())}, by the identity provider");
     }
 }

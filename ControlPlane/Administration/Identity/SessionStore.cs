@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Administration.Identity;
 internal sealed record OpenSession(long Id, string Name, string Role, string Device, string Address, DateTimeOffset SignedInAt, DateTimeOffset SeenAt);
 
 /// <summary>Who is signed in where. A session holds while its row is there, its person may sign in, and neither password nor role has changed since. Real time.</summary>
-internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time)
+internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time, AccessChanges changes)
 {
     private static readonly TimeSpan SeenResolution = TimeSpan.FromMinutes(1);
 
@@ -27,7 +27,11 @@ internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, Securi
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         await db.Sessions.Where(s => s.SeenAt < oldest).ExecuteDeleteAsync(cancellation);
         var beyond = await db.Sessions.Where(s => s.UserId == user).OrderByDescending(s => s.Id).Skip(options.MaxSessions - 1).Select(s => s.Id).ToListAsync(cancellation);
-        await db.Sessions.Where(s => beyond.Contains(s.Id)).ExecuteDeleteAsync(cancellation);
+        if (beyond.Count > 0)
+        {
+            await changes.CountAsync(db.Sessions.Where(s => beyond.Contains(s.Id)).ExecuteDeleteAsync(cancellation));
+        }
+
         var row = new SessionRow { UserId = user, Device = device, Address = address, SignedInAt = now, SeenAt = now };
         db.Sessions.Add(row);
         await db.SaveChangesAsync(cancellation);
@@ -75,7 +79,9 @@ internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, Securi
     {
         var ended = (await ListAsync(cancellation)).FirstOrDefault(s => s.Id == id);
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        return await db.Sessions.Where(s => s.Id == id).ExecuteDeleteAsync(cancellation) > 0 ? ended : null;
+        var deletion = db.Sessions.Where(s => s.Id == id).ExecuteDeleteAsync(cancellation);
+        await changes.CountAsync(deletion);
+        return await deletion > 0 ? ended : null;
     }
 
     /// <summary>Id of the session that somebody is signed in by; null where it is none: a key, say.</summary>

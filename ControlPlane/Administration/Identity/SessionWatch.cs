@@ -5,11 +5,11 @@ using Microsoft.AspNetCore.Components.Server;
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
 /// <summary>
-/// Ends what is open in a browser when its session has ended. A page's circuit asks for no cookie again: without this, who was signed out or disabled could go on with an open page.
+/// Closes an idle page whose session has ended or timed out, since a circuit never sends its cookie again.
 /// </summary>
 internal sealed class SessionWatch(ILoggerFactory logs, SessionStore sessions) : RevalidatingServerAuthenticationStateProvider(logs)
 {
-    /// <summary>How long an open page may outlast its session.</summary>
+    /// <summary>How long a page that sends nothing may outlast its session.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>

@@ -18,7 +18,9 @@ internal sealed record User(long Id, string Name, string Role, string Stamp, Dat
 }
 
 /// <summary>People who may sign in. Passwords are kept as salted PBKDF2 hashes.</summary>
-internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time, IPasswordHasher<UserRow> hasher)
+internal sealed class UserStore(
+    IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time, IPasswordHasher<UserRow> hasher,
+    AccessChanges changes)
 {
     /// <summary>The refusal of anything that needs a local account while those are off.</summary>
     public const string LocalAccountsOff =
@@ -171,7 +173,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         row.Stamp = NewStamp();
         await db.Sessions.Where(s => s.UserId == row.Id).ExecuteDeleteAsync(cancellation);
         await db.SaveChangesAsync(cancellation);
-        await transaction.CommitAsync(cancellation);
+        await changes.CountAsync(transaction.CommitAsync(cancellation));
         return ToUser(row);
     }
 
@@ -235,7 +237,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
 
         await change(db, row);
         await db.SaveChangesAsync(cancellation);
-        await transaction.CommitAsync(cancellation);
+        await changes.CountAsync(transaction.CommitAsync(cancellation));
         return (ToUser(row), null);
     }
 

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Administration.Settings;
 
 /// <summary>Capacity advice, and adding and removing servers.</summary>
@@ -31,25 +33,30 @@ internal sealed class ScalingOptions
     /// <summary>Existing servers that a scale-in may remove, separated by commas: "host:port" for a command, or pod names.</summary>
     public string HandedOver { get; set; } = "";
 
-    /// <summary>The fewest primaries, 3..1000.</summary>
+    /// <summary>The fewest primaries.</summary>
+    [Range(3, MostPrimaries)]
     public int MinPrimaries { get; set; } = 3;
 
-    /// <summary>The most primaries that a scale-out may reach, 3..1000.</summary>
+    /// <summary>The most primaries that a scale-out may reach.</summary>
+    [Range(3, MostPrimaries)]
     public int MaxPrimaries { get; set; } = 32;
 
     /// <summary>Propose plans that remove servers.</summary>
     public bool ScaleIn { get; set; }
 
     /// <summary>The price of one server for an hour, in any currency; 0 shows no money.</summary>
+    [Range(0.0, 1_000_000)]
     public double ServerHourPrice { get; set; }
 
-    /// <summary>Model minutes to start and join a server, 0..1440. Measured times replace it; for an owner, only longer ones.</summary>
+    /// <summary>Model minutes to start and join a server. Measured times replace it; for an owner, only longer ones.</summary>
+    [Range(0.0, 1440)]
     public double StartMinutes { get; set; } = 10;
 
     /// <summary>
     /// The limit in real seconds for each of starting, joining, removing and stopping servers, and for an owner's resize to make no
-    /// progress, 1..86400.
+    /// progress.
     /// </summary>
+    [Range(1, 86_400)]
     public int DeadlineSeconds { get; set; } = 900;
 
     /// <summary>The demo provisions its servers itself. Internal, so that it is no configuration key.</summary>
@@ -74,24 +81,9 @@ internal sealed class ScalingOptions
             yield return $"--provision-statefulset {StatefulSet} is not of the form NAMESPACE/NAME.";
         }
 
-        if (MinPrimaries < 3 || MinPrimaries > MaxPrimaries || MaxPrimaries > MostPrimaries)
+        if (MinPrimaries > MaxPrimaries)
         {
-            yield return $"--min-primaries {MinPrimaries} and --max-primaries {MaxPrimaries} must be in ascending order within 3..1000.";
-        }
-
-        if (ServerHourPrice is not (>= 0 and <= 1e6))
-        {
-            yield return $"Scaling:ServerHourPrice {ServerHourPrice} is outside 0..1000000.";
-        }
-
-        if (StartMinutes is not (>= 0 and <= 1440))
-        {
-            yield return $"Scaling:StartMinutes {StartMinutes} is outside 0..1440.";
-        }
-
-        if (DeadlineSeconds is < 1 or > 86_400)
-        {
-            yield return $"Scaling:DeadlineSeconds {DeadlineSeconds} is outside 1..86400.";
+            yield return $"--min-primaries {MinPrimaries} is above --max-primaries {MaxPrimaries}.";
         }
     }
 }

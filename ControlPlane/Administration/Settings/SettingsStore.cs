@@ -64,6 +64,11 @@ internal sealed class SettingsStore : IDisposable
             return problems;
         }
 
+        if (values.Servers.Select(rule => ServerTargets.Problem(rule, stored.Servers, state)).OfType<string>().FirstOrDefault() is { } idle)
+        {
+            return new Dictionary<string, string[]> { ["servers"] = [idle] };
+        }
+
         var unresolved = values.Constraints.Select(rule => ConstraintTargets.Problem(rule, stored.Constraints, state)).OfType<string>();
         return unresolved.FirstOrDefault() is { } first ? new Dictionary<string, string[]> { ["constraints"] = [first] } : problems;
     }

@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
+using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 
@@ -29,6 +31,12 @@ internal static partial class ErrorAnswers
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
             return; // The caller has gone; there is nobody to answer.
+        }
+        catch (Exception e) when (!context.Response.HasStarted && StorageFault.Explain(e) is { } cause)
+        {
+            context.Response.Clear();
+            await Refusals.Problem(StatusCodes.Status507InsufficientStorage, StorageFault.Code, cause).ExecuteAsync(context);
+            return;
         }
         catch (Exception e) when (!context.Response.HasStarted)
         {
@@ -80,7 +88,7 @@ internal static partial class ErrorAnswers
     private static IResult OfStatus(int status, HttpContext context) => status switch
     {
         StatusCodes.Status401Unauthorized => Refusals.Problem(
-            status, "no-key", context.Request.Headers.Authorization.Count > 0 ? $"The API key is unknown, revoked or expired. {NoKey}" : NoKey),
+            status, "no-key", context.Request.Headers.Authorization.Count > 0 ? $"{ApiKeyStore.Refused} {NoKey}" : NoKey),
         StatusCodes.Status403Forbidden => Refusals.Problem(status, "forbidden", $"Permission denied for \"{context.User.Identity?.Name}\": {Needed(context)}."),
         StatusCodes.Status404NotFound => Refusals.Problem(status, "not-found", $"There is no endpoint {context.Request.Path}. See /swagger for the list."),
         StatusCodes.Status405MethodNotAllowed => Refusals.Problem(

@@ -3,7 +3,7 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 
-/// <summary>Responds with 503 while PostgreSQL is unavailable. The caller is not authenticated then, so it is told no details.</summary>
+/// <summary>Responds with 503 while PostgreSQL is unavailable, without details, and with 507 to a form that meets a full disk.</summary>
 internal static class OutageAnswers
 {
     private const string RetrySeconds = "5";
@@ -29,6 +29,22 @@ internal static class OutageAnswers
         if (app.ApplicationServices.GetService<DatabaseWatch>() is { } watch)
         {
             app.Use((context, next) => AnswerAsync(context, next, watch));
+        }
+
+        app.UseWhen(context => !context.Request.Path.StartsWithSegments("/api"), pages => pages.Use(AnswerFullDiskAsync));
+    }
+
+    // Signing in stores a session.
+    private static async Task AnswerFullDiskAsync(HttpContext context, RequestDelegate next)
+    {
+        try
+        {
+            await next(context);
+        }
+        catch (Exception e) when (!context.Response.HasStarted && StorageFault.Explain(e) is { } cause)
+        {
+            context.Response.Clear();
+            await Results.Text(cause, statusCode: StatusCodes.Status507InsufficientStorage).ExecuteAsync(context);
         }
     }
 

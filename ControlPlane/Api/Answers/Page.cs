@@ -3,10 +3,9 @@ using System.Text.Json.Serialization;
 namespace ShardConsole.ControlPlane.Api.Answers;
 
 /// <summary>One page of a list.</summary>
-/// <param name="Next">The next offset, or the next "before" in the audit log; null on the last page. Prefer the cursor.</param>
 /// <param name="Total">Rows in the whole list; null if not counted.</param>
 /// <param name="Cursor">Pass it as ?cursor= to get the next page; null on the last page. It stays valid while rows are added.</param>
-internal sealed record Page<T>(IReadOnlyList<T> Items, long? Next, int? Total, string? Cursor = null) : IPage
+internal sealed record Page<T>(IReadOnlyList<T> Items, int? Total, string? Cursor = null) : IPage
     where T : notnull
 {
     /// <summary>Why the cluster cannot provide this list; omitted if it can.</summary>

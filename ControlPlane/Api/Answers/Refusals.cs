@@ -76,6 +76,7 @@ internal static partial class Refusals
         StatusCodes.Status422UnprocessableEntity => "Idempotency key reused",
         StatusCodes.Status429TooManyRequests => "Too many requests",
         StatusCodes.Status503ServiceUnavailable => "Service unavailable",
+        StatusCodes.Status507InsufficientStorage => "Insufficient storage",
         _ => "Request failed",
     };
 

@@ -1,9 +1,11 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Api.Callers;
 
@@ -39,7 +41,16 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
         // With the person: keys of two people may have the same name.
         var (caller, person) = Caller.ActorOf(http);
         var name = $"{caller}\n{person}\n{http.Request.Path}\n{key}";
-        var claim = await store.BeginAsync(name, Fingerprint(context));
+        Claim claim;
+        try
+        {
+            claim = await store.BeginAsync(name, Fingerprint(context));
+        }
+        catch (Exception e) when (StorageFault.Is(e) && IsPause(http))
+        {
+            return await next(context);
+        }
+
         switch (claim.Kind)
         {
             case ClaimKind.Answered when claim.Answer!.File is { } first && await IsOtherFileAsync(http, first):
@@ -52,9 +63,19 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
                 return Conflict("under-way", $"The first request with {Header} \"{key}\" is still running. Retry later.");
             case ClaimKind.Unknown:
                 return Conflict(
-                    "outcome-unknown", $"The control plane stopped during the first request with {Header} \"{key}\", so its outcome is unknown. Check the resource and the audit log (GET /api/v1/audit). If the request had no effect, repeat it with a new key.");
+                    "outcome-unknown",
+                    $"The first request with {Header} \"{key}\" failed or was interrupted, so its outcome is unknown. Check the "
+                    + "resource and the audit log (GET /api/v1/audit). If the request had no effect, repeat it with a new key.");
             case ClaimKind.Different:
                 return Different(key);
+            case ClaimKind.Full when IsPause(http):
+                return await next(context);
+            case ClaimKind.Full:
+                http.Response.Headers.RetryAfter = Math.Ceiling(claim.RetryAfter.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+                return Refusals.Problem(
+                    StatusCodes.Status429TooManyRequests, "too-many-keys",
+                    $"The request was not executed, because {options.MaxIdempotencyKeys} idempotency keys are stored and none has expired. "
+                    + $"Retry later, or raise {ApiOptions.Section}:{nameof(ApiOptions.MaxIdempotencyKeys)}.");
             default:
                 return await FirstAsync(context, next, name);
         }
@@ -87,18 +108,47 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
     private async Task<KeptAnswer> FirstAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next, string name)
     {
         GoOnWithoutCaller(context);
-        KeptAnswer? answer = null;
+        var http = context.HttpContext;
+        KeptAnswer answer;
         try
         {
-            answer = await KeptAnswer.TakeAsync(context.HttpContext, () => next(context));
-            return answer = answer with { File = FileBody.MarkOf(context.HttpContext) };
+            answer = await KeptAnswer.TakeAsync(http, () => next(context));
         }
-        finally
+        catch (Exception e) when (e is BadHttpRequestException || FileBody.MarkOf(http) is "")
         {
-            // A file that was refused before its end cannot be told from another one.
-            await (answer is null or { Status: >= 500 } or { Status: >= 400, File: "" } ? store.GiveUpAsync(name) : store.CompleteAsync(name, Kept(answer, context.HttpContext)));
+            // The body never arrived whole, so nothing was done with it.
+            await store.GiveUpAsync(name);
+            throw;
         }
+        catch
+        {
+            store.MarkUnknown(name);
+            throw;
+        }
+
+        answer = answer with { File = FileBody.MarkOf(http) };
+        if (WasNotExecuted(answer))
+        {
+            await store.GiveUpAsync(name);
+        }
+        else if (answer.Status >= StatusCodes.Status500InternalServerError)
+        {
+            store.MarkUnknown(name);
+        }
+        else
+        {
+            await store.CompleteAsync(name, Kept(answer, http));
+        }
+
+        return answer;
     }
+
+    // A pause has to work even if its key cannot be stored, and can be repeated safely.
+    private static bool IsPause(HttpContext http) => http.Request.Path == "/api/v1/halt";
+
+    // 503 promises that a retry is safe. A file that was refused before its end cannot be told from another one.
+    private static bool WasNotExecuted(KeptAnswer answer) =>
+        answer is { Status: StatusCodes.Status503ServiceUnavailable } or { Status: >= 400, File: "" };
 
     // A caller who is cut off asks again for the answer: what was begun for it is not given up halfway.
     private static void GoOnWithoutCaller(EndpointFilterInvocationContext context)

@@ -44,6 +44,14 @@ internal sealed class IdempotencyStore(IDbContextFactory<ControlPlaneDb> dbs, ID
                     : new Claim(isUnderWay ? ClaimKind.UnderWay : ClaimKind.Unknown, null);
             }
 
+            // Evicting a key before its time would let its request run twice.
+            var stored = db.IdempotencyKeys.Where(k => k.Until > now);
+            if (await stored.CountAsync() >= options.MaxIdempotencyKeys)
+            {
+                var firstExpiry = await stored.OrderBy(k => k.Until).Select(k => k.Until).FirstAsync();
+                return new Claim(ClaimKind.Full, null) { RetryAfter = firstExpiry - now };
+            }
+
             await AddAsync(db, new IdempotencyRow { Name = hash, Fingerprint = protector.Protect(fingerprint), Until = now.AddHours(options.IdempotencyHours) }, now);
             underWay[hash] = true;
             return new Claim(ClaimKind.First, null);
@@ -61,8 +69,11 @@ internal sealed class IdempotencyStore(IDbContextFactory<ControlPlaneDb> dbs, ID
         return EndAsync(name, row => row.ExecuteUpdateAsync(set => set.SetProperty(k => k.Answer, text)));
     }
 
-    /// <summary>Forgets the name: the request failed in a way that may pass, and may be tried again.</summary>
+    /// <summary>Forgets the name: the request was certainly not executed, and may be tried again.</summary>
     public Task GiveUpAsync(string name) => EndAsync(name, row => row.ExecuteDeleteAsync());
+
+    /// <summary>The request failed, and may have been applied. Its name stays taken without an answer, as after a crash.</summary>
+    public void MarkUnknown(string name) => underWay.TryRemove(Hash(name), out _);
 
     /// <inheritdoc/>
     public void Dispose() => oneClaim.Dispose();
@@ -74,7 +85,6 @@ internal sealed class IdempotencyStore(IDbContextFactory<ControlPlaneDb> dbs, ID
         await db.IdempotencyKeys.Where(k => k.Until <= now).ExecuteDeleteAsync();
         db.IdempotencyKeys.Add(row);
         await db.SaveChangesAsync();
-        await db.IdempotencyKeys.Where(k => k.Id <= row.Id - options.MaxIdempotencyKeys).ExecuteDeleteAsync();
         await all.CommitAsync();
     }
 
@@ -117,7 +127,7 @@ internal enum ClaimKind
     /// <summary>The same request is being done.</summary>
     UnderWay,
 
-    /// <summary>The same request was begun, and nobody knows what became of it: the program ended before its answer was kept.</summary>
+    /// <summary>The same request was begun, and nobody knows what became of it: it failed, or the program ended meanwhile.</summary>
     Unknown,
 
     /// <summary>The same request was answered.</summary>
@@ -125,7 +135,14 @@ internal enum ClaimKind
 
     /// <summary>Another request has used the key.</summary>
     Different,
+
+    /// <summary>The name is new, and there is no room for it.</summary>
+    Full,
 }
 
 /// <summary>The kind, with the answer where there is one.</summary>
-internal readonly record struct Claim(ClaimKind Kind, KeptAnswer? Answer);
+internal readonly record struct Claim(ClaimKind Kind, KeptAnswer? Answer)
+{
+    /// <summary>With <see cref="ClaimKind.Full"/>: the time until a key expires.</summary>
+    public TimeSpan RetryAfter { get; init; }
+}

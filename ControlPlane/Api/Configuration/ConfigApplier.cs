@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Api.Configuration.Core;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
@@ -19,6 +20,9 @@ internal sealed class ConfigApplier(
     IDbContextFactory<ControlPlaneDb> databases, SettingsStore settings, EventDesk calendar, WebhookDesk webhooks, WebhookVault vault,
     WebhookOptions options, IFleet fleet)
 {
+    /// <summary>Describes each of these entries that matches no server now.</summary>
+    public IReadOnlyList<string> Unmatched(IReadOnlyList<ServerRule> servers) => ServerTargets.Unmatched(servers, fleet.State);
+
     public async Task<string> ExportAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
@@ -42,7 +46,7 @@ internal sealed class ConfigApplier(
             var plan = ConfigurationPlan.Of(file, state, limits, request.Prune == true);
             result = new ConfigurationResult(plan.Changes.Count > 0 && request.DryRun != true, plan.Changes)
             {
-                Warnings = ServerWarnings.Of(plan.Settings.Servers, fleet.State, fleet.Capabilities),
+                Warnings = ServerTargets.Unmatched(plan.Settings.Servers, fleet.State),
             };
             if (!result.Applied)
             {

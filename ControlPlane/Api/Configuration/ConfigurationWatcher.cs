@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Api.Configuration.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Platform.Tables;
 using ShardConsole.ControlPlane.Platform.Tables.Yaml;
@@ -16,6 +17,7 @@ internal sealed partial class ConfigurationWatcher(
 
     private string? seen;
     private string? applied;
+    private IReadOnlyList<ServerRule> appliedServers = [];
 
     /// <summary>Checks what does not depend on the stored state. A conflict with that state must not keep a control plane down.</summary>
     /// <exception cref="StartupException">The file is unreadable or malformed.</exception>
@@ -27,10 +29,7 @@ internal sealed partial class ConfigurationWatcher(
     {
         try
         {
-            var text = YamlReader.TextOf(path);
-            var file = ConfigurationText.Read(text, ConfigurationText.Variables(text, Environment.GetEnvironmentVariable));
-            var section = ConfigurationPlan.Servers([]);
-            return section.After(section.Edits(file, prune: false));
+            return ServersIn(YamlReader.TextOf(path));
         }
         catch (InputException e)
         {
@@ -55,14 +54,13 @@ internal sealed partial class ConfigurationWatcher(
                 var request = new ConfigurationBody(text, variables, options.ConfigPrune, Reason: $"--config {options.Config}");
                 var result = await desk.ApplyAsync(request, "system", cancellation);
                 applied = text;
+                appliedServers = ServersIn(text);
                 LogApplied(log, options.Config, result.Changes.Count);
-                foreach (var warning in result.Warnings)
-                {
-                    LogWarning(log, options.Config, warning);
-                }
             }
 
-            status.Alerts = [];
+            // At the start, the file is applied before the first poll, when a mistyped address cannot be refused.
+            var unmatched = desk.Unmatched(appliedServers).Take(1);
+            status.Alerts = [.. unmatched.Select(detail => new FleetAlert("An entry of the configuration file has no effect", detail))];
         }
         catch (InputException e)
         {
@@ -78,6 +76,13 @@ internal sealed partial class ConfigurationWatcher(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
 
+    private static IReadOnlyList<ServerRule> ServersIn(string text)
+    {
+        var file = ConfigurationText.Read(text, ConfigurationText.Variables(text, Environment.GetEnvironmentVariable));
+        var section = ConfigurationPlan.Servers([], FleetState.Unknown);
+        return section.After(section.Edits(file, prune: false));
+    }
+
     private async Task WorkAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Period, time);
@@ -89,9 +94,6 @@ internal sealed partial class ConfigurationWatcher(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Applied {Path}; changes: {Count}")]
     private static partial void LogApplied(ILogger logger, string path, int count);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Path}: {Warning}")]
-    private static partial void LogWarning(ILogger logger, string path, string warning);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Title}. {Detail}")]
     private static partial void LogRefused(ILogger logger, string title, string detail);

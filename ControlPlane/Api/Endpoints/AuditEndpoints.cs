@@ -27,7 +27,7 @@ internal static class AuditEndpoints
     {
         var audit = api.MapGroup("/audit").WithTags("audit");
         audit.MapGet("", ListAsync).WithName("ListAudit")
-            .WithSummary("List audit log entries, newest first").WithDescription($"who, what: exact match. plan: a plan id or its prefix. from, to: real time. text: substring search. automatic: false omits the entries of the planner, of policies and of running plans. {Paging.Words} before: an alternative to cursor; pass the response's next.")
+            .WithSummary("List audit log entries, newest first").WithDescription($"who, what: exact match. plan: a plan id or its prefix. from, to: real time. text: substring search. automatic: false omits the entries of the planner, of policies and of running plans. {Paging.Words}")
             .Produces<Page<AuditRow>>().ProducesValidationProblem();
         audit.MapGet("/export", Export).WithName("ExportAudit").WithSummary("Export the audit log as NDJSON or CSV, oldest first")
             .WithDescription("format: ndjson or csv. Takes the same filters as GET /audit.").Produces(200, contentType: "application/x-ndjson", additionalContentTypes: "text/csv").ProducesValidationProblem()
@@ -37,19 +37,10 @@ internal static class AuditEndpoints
     }
 
     private static async Task<IResult> ListAsync(
-        long? before, int? limit, string? cursor, string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, HttpContext http, AuditTrail audit, ApiOptions options, CancellationToken cancellation)
+        int? limit, string? cursor, string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, HttpContext http, AuditTrail audit, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, Name, limit, cursor, null, options.PageRows, options.MaxPageRows);
-        if (before is not null && cursor is not null)
-        {
-            check.Add("before", "Cannot be combined with cursor.");
-        }
-        else if (before is < 1)
-        {
-            check.Add("before", $"{before} is below 1.");
-        }
-
+        var paging = Paging.Read(check, Name, limit, cursor, options.PageRows, options.MaxPageRows);
         var filter = Filter(who, what, plan, from, to, text, automatic, check);
         if (check.Refusal is { } refusal)
         {
@@ -57,11 +48,10 @@ internal static class AuditEndpoints
         }
 
         // One more than asked for tells whether there is a next page.
-        var rows = await audit.ListAsync(filter, paging.After?.Order ?? before ?? 0, paging.Limit + 1, cancellation);
-        var last = rows.Count > paging.Limit ? rows[paging.Limit - 1].Id : (long?)null;
-        var next = last is { } id ? PageCursor.Of(Name, id, "") : null;
+        var rows = await audit.ListAsync(filter, paging.After?.Order ?? 0, paging.Limit + 1, cancellation);
+        var next = rows.Count > paging.Limit ? PageCursor.Of(Name, rows[paging.Limit - 1].Id, "") : null;
         Paging.Link(http, next);
-        return Results.Ok(new Page<AuditRow>([.. rows.Take(paging.Limit)], last, null, next));
+        return Results.Ok(new Page<AuditRow>([.. rows.Take(paging.Limit)], null, next));
     }
 
     private static IResult Export(

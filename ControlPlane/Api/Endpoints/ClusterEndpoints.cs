@@ -77,10 +77,10 @@ internal static class ClusterEndpoints
             : Refusals.NotFound($"There is no shard {shard}. GET /api/v1/shards lists them.");
     }
 
-    private static IResult ListSegments(string? shard, int? offset, int? limit, string? cursor, HttpContext http, ISegmentList segments, ApiOptions options)
+    private static IResult ListSegments(string? shard, int? limit, string? cursor, HttpContext http, ISegmentList segments, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "segments", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "segments", limit, cursor, options.PageRows, options.MaxPageRows);
         var only = default(ShardId);
         if (shard is not null && !ShardId.TryParse(shard, out only))
         {

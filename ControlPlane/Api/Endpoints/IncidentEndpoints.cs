@@ -37,11 +37,11 @@ internal static class IncidentEndpoints
     }
 
     private static async Task<IResult> ListAsync(
-        [EnumDataType(typeof(IncidentState))] string? state, string? from, string? to, int? offset, int? limit, string? cursor,
+        [EnumDataType(typeof(IncidentState))] string? state, string? from, string? to, int? limit, string? cursor,
         HttpContext http, [FromServices] ITimeline timeline, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, Tag, limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, Tag, limit, cursor, options.PageRows, options.MaxPageRows);
         var wanted = check.Word("state", state, IncidentState.Open);
         var (start, end) = (check.Time("from", from, DateTimeOffset.MinValue), check.Time("to", to, DateTimeOffset.MaxValue));
         if (start > end)

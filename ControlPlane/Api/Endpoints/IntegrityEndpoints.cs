@@ -31,10 +31,10 @@ internal static class IntegrityEndpoints
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503);
     }
 
-    private static IResult List(string? shard, int? offset, int? limit, string? cursor, HttpContext http, IIntegrityQueries queries, ApiOptions options)
+    private static IResult List(string? shard, int? limit, string? cursor, HttpContext http, IIntegrityQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "comparisons", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "comparisons", limit, cursor, options.PageRows, options.MaxPageRows);
         var only = Shard(shard, check);
         return check.Refusal ?? Results.Ok(paging.Of("comparisons", queries.Comparisons().Where(c => only is null || c.Shard == only), c => c.EndedAt.UtcTicks, c => c.Shard.ToString(), http));
     }

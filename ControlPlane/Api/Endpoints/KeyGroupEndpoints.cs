@@ -50,7 +50,7 @@ internal static class KeyGroupEndpoints
         where T : notnull
     {
         var byMemory = check.Word("order", order, Order.Load) == Order.Memory;
-        var (paging, report) = (Paging.ReadByPlace(check, limit, cursor, null, DefaultRows, MaxRows), queries.KeyGroups());
+        var (paging, report) = (Paging.ReadByPlace(check, limit, cursor, DefaultRows, MaxRows), queries.KeyGroups());
         return check.Refusal ?? Results.Ok(paging.ByPlace<T>([.. rows(report, byMemory)], http) with { Unknown = report.Unknown });
     }
 }

@@ -148,7 +148,7 @@ internal static class LoadEndpoints
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);
         var count = check.Number("days", days, 1, 1, 28);
-        var paging = Paging.ReadByPlace(check, limit, cursor, null, options.PageRows, options.MaxPageRows);
+        var paging = Paging.ReadByPlace(check, limit, cursor, options.PageRows, options.MaxPageRows);
         if (what is LoadMetric.Keys or LoadMetric.DataBytes)
         {
             check.Add("metric", $"\"{metric}\" is not forecast; use cpu, reads, writes, bytesIn, bytesOut or followerCpu.");

@@ -42,11 +42,11 @@ internal static class MapHistoryEndpoints
     }
 
     private static IResult ListChanges(
-        string? from, string? to, int? segment, string? shard, int? offset, int? limit, string? cursor, HttpContext http,
+        string? from, string? to, int? segment, string? shard, int? limit, string? cursor, HttpContext http,
         [FromServices] IMapHistory maps, ApiOptions options)
     {
         var (check, timeline) = (new RequestCheck(), maps.Timeline);
-        var paging = Paging.Read(check, ListName, limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, ListName, limit, cursor, options.PageRows, options.MaxPageRows);
         var (start, end) = (check.Time("from", from, DateTimeOffset.MinValue), check.Time("to", to, DateTimeOffset.MaxValue));
         var onlySegment = new SegmentId((ushort)check.Number("segment", segment, 0, 0, timeline.Latest.Owners.Length - 1));
         var onlyShard = default(ShardId);

@@ -67,10 +67,10 @@ internal static class MemberEndpoints
         return outcome.Done ? Results.Created($"/api/v1/plans/{outcome.Id}", outcome) : Refusals.Of(outcome);
     }
 
-    private static IResult List(int? offset, int? limit, string? cursor, HttpContext http, IMemberQueries queries, ApiOptions options)
+    private static IResult List(int? limit, string? cursor, HttpContext http, IMemberQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.ReadByPlace(check, limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.ReadByPlace(check, limit, cursor, options.PageRows, options.MaxPageRows);
         return check.Refusal ?? Results.Ok(paging.ByPlace(queries.Members(), http));
     }
 

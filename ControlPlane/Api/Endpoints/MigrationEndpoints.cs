@@ -57,10 +57,10 @@ internal static class MigrationEndpoints
 
     private static IResult List(
         [AllowedValues("running", "finished", "cancelled", "rolled-back", "failed", "all")] string? state, string? plan, string? find,
-        int? offset, int? limit, string? cursor, HttpContext http, IClusterQueries queries, ApiOptions options)
+        int? limit, string? cursor, HttpContext http, IClusterQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "migrations", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "migrations", limit, cursor, options.PageRows, options.MaxPageRows);
         if (state is not (null or "" or "all" or "running" or "finished" or "failed" or "cancelled" or "rolled-back"))
         {
             check.Add("state", $"\"{state}\" is not one of running, finished, cancelled, rolled-back, failed, all.");

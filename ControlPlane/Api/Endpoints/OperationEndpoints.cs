@@ -31,7 +31,7 @@ internal static class OperationEndpoints
         string? cursor, HttpContext http, OperationDesk desk, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, Name, limit, cursor, null, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, Name, limit, cursor, options.PageRows, options.MaxPageRows);
         if (!string.IsNullOrEmpty(kind) && !Kinds.Contains(kind))
         {
             check.Add("kind", $"\"{kind}\" is not one of {string.Join(", ", Kinds)}.");

@@ -17,19 +17,19 @@ internal static class PatternEndpoints
     {
         var patterns = api.MapGroup("/patterns").WithTags("patterns");
         patterns.MapGet("", (IPatternQueries queries) => queries.Summary()).WithName("GetPatterns").WithSummary("Get a summary of the sampled requests and detected access patterns");
-        patterns.MapGet("/clumps", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) =>
-                Paged(segment, offset, limit, cursor, http, history, s => queries.ClumpViews().Where(c => s is not { } one || c.Segments.Any(m => m.Value == one)).ToList()))
+        patterns.MapGet("/clumps", (int? segment, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) =>
+                Paged(segment, limit, cursor, http, history, s => queries.ClumpViews().Where(c => s is not { } one || c.Segments.Any(m => m.Value == one)).ToList()))
             .WithName("ListClumps").WithSummary("List co-access groups, heaviest first").WithDescription(Words).Produces<Page<ClumpView>>().ProducesValidationProblem();
-        patterns.MapGet("/chains", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, offset, limit, cursor, http, history, queries.ChainViews))
+        patterns.MapGet("/chains", (int? segment, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, limit, cursor, http, history, queries.ChainViews))
             .WithName("ListChains").WithSummary("List sequences of two to four segments that are accessed in order, most frequent first").WithDescription(Words).Produces<Page<ChainView>>().ProducesValidationProblem();
-        patterns.MapGet("/links", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, offset, limit, cursor, http, history, queries.LinkViews))
+        patterns.MapGet("/links", (int? segment, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, limit, cursor, http, history, queries.LinkViews))
             .WithName("ListLinks").WithSummary("List pairs of segments that are accessed together more often than by chance, heaviest first").WithDescription(Words).Produces<Page<LinkView>>().ProducesValidationProblem();
         patterns.MapGet("/seasons", SeasonsAsync).WithName("GetSeasons").WithSummary("Get the request rate by hour of day and day of week, over the last four weeks")
             .WithDescription("zone: an IANA time zone, default UTC.").Produces<SeasonView>().ProducesValidationProblem();
         patterns.MapGet("/transitions", Transitions).WithName("ListTransitions").WithSummary("List the segments accessed next on the same connection, most frequent first")
             .WithDescription($"segment: required. limit: default 100, at most 10000. {Paging.Words}").Produces<Page<TransitionView>>().ProducesValidationProblem();
-        patterns.MapGet("/hot-keys", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IClusterQueries cluster, IHistoryReader history) =>
-                Paged(segment, offset, limit, cursor, http, history, s => queries.HotKeys(s, MaxLimit), cluster.Summary().HotKeysUnknown))
+        patterns.MapGet("/hot-keys", (int? segment, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IClusterQueries cluster, IHistoryReader history) =>
+                Paged(segment, limit, cursor, http, history, s => queries.HotKeys(s, MaxLimit), cluster.Summary().HotKeysUnknown))
             .WithName("ListHotKeys").WithSummary("List hot keys with the error bounds of their counts")
             .WithDescription($"Keys measured by a server come first, with their node and without counts. \"unknown\" says why no server reports any. {Words}").Produces<Page<HotKeyView>>().ProducesValidationProblem();
     }
@@ -54,7 +54,7 @@ internal static class PatternEndpoints
     }
 
     private static IResult Transitions(
-        [Required] int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries,
+        [Required] int? segment, int? limit, string? cursor, HttpContext http, IPatternQueries queries,
         IHistoryReader history)
     {
         var check = new RequestCheck();
@@ -63,15 +63,15 @@ internal static class PatternEndpoints
             check.Add("segment", "A value is required.");
         }
 
-        return check.Refusal ?? Paged(segment, offset, limit, cursor, http, history, s => queries.Transitions(s!.Value));
+        return check.Refusal ?? Paged(segment, limit, cursor, http, history, s => queries.Transitions(s!.Value));
     }
 
-    private static IResult Paged<T>(int? segment, int? offset, int? limit, string? cursor, HttpContext http, IHistoryReader history, Func<int?, IReadOnlyList<T>> read, string? unknown = null)
+    private static IResult Paged<T>(int? segment, int? limit, string? cursor, HttpContext http, IHistoryReader history, Func<int?, IReadOnlyList<T>> read, string? unknown = null)
         where T : notnull
     {
         var check = new RequestCheck();
         check.Number("segment", segment, 0, 0, Math.Max(0, history.SegmentCount - 1));
-        var paging = Paging.ReadByPlace(check, limit, cursor, offset, 100, MaxLimit);
+        var paging = Paging.ReadByPlace(check, limit, cursor, 100, MaxLimit);
         return check.Refusal ?? Results.Ok(paging.ByPlace(read(segment), http) with { Unknown = unknown });
     }
 }

@@ -13,6 +13,11 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class PlanEndpoints
 {
     private const int MaxReason = 1000;
+
+    private static readonly Dictionary<string, PlanTiming> Timings = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["now"] = PlanTiming.Now, ["at"] = PlanTiming.At, ["window"] = PlanTiming.Window, ["lowest-load"] = PlanTiming.Trough,
+    };
     private const string MatchNote = "With If-Match, the request fails with 412 if the plan has changed.";
 
     /// <summary>Maps GET and POST plans, GET plans/{id}, and the decisions on one.</summary>
@@ -53,11 +58,11 @@ internal static class PlanEndpoints
         .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412).ProducesProblem(503);
 
     private static async Task<IResult> ListAsync(
-        [EnumDataType(typeof(PlanState)), AllowedValues("all", "waiting", "going", "past")] string? state, int? offset, int? limit,
+        [EnumDataType(typeof(PlanState)), AllowedValues("all", "waiting", "going", "past")] string? state, int? limit,
         string? cursor, HttpContext http, IPlanDesk desk, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "plans", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "plans", limit, cursor, options.PageRows, options.MaxPageRows);
         var wanted = StatesOf(state, check);
         if (check.Refusal is { } refusal)
         {
@@ -161,8 +166,11 @@ internal static class PlanEndpoints
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 0, MaxReason);
-        var when = body.When == "lowest-load" ? PlanTiming.Trough : check.Word("when", body.When, PlanTiming.At);
-        if (when == PlanTiming.At && body.StartAt is null)
+        if (!Timings.TryGetValue(body.When is null or "" ? "at" : body.When, out var when))
+        {
+            check.Add("when", $"\"{body.When}\" is not one of {string.Join(", ", Timings.Keys)}.");
+        }
+        else if (when == PlanTiming.At && body.StartAt is null)
         {
             check.Add("startAt", "A start time, in model time, is required.");
         }

@@ -36,10 +36,10 @@ internal static class QueryLogEndpoints
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
-    private static IResult List(int? offset, int? limit, string? cursor, HttpContext http, IImportDesk desk, ApiOptions options)
+    private static IResult List(int? limit, string? cursor, HttpContext http, IImportDesk desk, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "query-logs", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "query-logs", limit, cursor, options.PageRows, options.MaxPageRows);
         return check.Refusal ?? Results.Ok(paging.Of("query-logs", desk.List(), i => i.Id, _ => "", http));
     }
 

@@ -103,11 +103,11 @@ internal static class ReplicaEndpoints
     }
 
     private static IResult List(
-        [AllowedValues("running", "ended", "all")] string? state, string? node, int? offset, int? limit, string? cursor,
+        [AllowedValues("running", "ended", "all")] string? state, string? node, int? limit, string? cursor,
         HttpContext http, IMemberQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "replicas", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "replicas", limit, cursor, options.PageRows, options.MaxPageRows);
         if (state is not (null or "" or "all" or "running" or "ended"))
         {
             check.Add("state", $"\"{state}\" is not one of running, ended, all.");

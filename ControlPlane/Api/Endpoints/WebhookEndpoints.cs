@@ -87,7 +87,7 @@ internal static class WebhookEndpoints
     private static async Task<IResult> DeliveriesAsync(long id, int? limit, string? cursor, HttpContext http, IWebhookDesk desk, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, List, limit, cursor, null, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, List, limit, cursor, options.PageRows, options.MaxPageRows);
         if (check.Refusal is { } refusal)
         {
             return refusal;
@@ -102,6 +102,6 @@ internal static class WebhookEndpoints
         var rows = await desk.DeliveriesAsync(id, paging.After?.Order ?? 0, paging.Limit + 1, cancellation);
         var next = rows.Count > paging.Limit ? PageCursor.Of(List, rows[paging.Limit - 1].Id, "") : null;
         Paging.Link(http, next);
-        return Results.Ok(new Page<DeliveryView>([.. rows.Take(paging.Limit)], null, null, next));
+        return Results.Ok(new Page<DeliveryView>([.. rows.Take(paging.Limit)], null, next));
     }
 }

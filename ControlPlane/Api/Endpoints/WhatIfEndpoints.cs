@@ -25,10 +25,10 @@ internal static class WhatIfEndpoints
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
-    private static IResult List(int? offset, int? limit, string? cursor, HttpContext http, IWhatIfDesk desk, ApiOptions options)
+    private static IResult List(int? limit, string? cursor, HttpContext http, IWhatIfDesk desk, ApiOptions options)
     {
         var check = new RequestCheck();
-        var paging = Paging.Read(check, "what-if", limit, cursor, offset, options.PageRows, options.MaxPageRows);
+        var paging = Paging.Read(check, "what-if", limit, cursor, options.PageRows, options.MaxPageRows);
         return check.Refusal ?? Results.Ok(paging.Of(
             "what-if", desk.List().Select(r => r with { Columns = [.. r.Columns.Select(c => c with { Starts = [], Utilisation = [] })] }), r => r.AskedAt.UtcTicks, r => r.Id, http));
     }

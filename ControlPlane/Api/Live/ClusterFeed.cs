@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Api.Live;
 
 /// <summary>Pushes to the hub what has changed: once per change, at most once per <see cref="ApiOptions.PushMs"/>; changes that come meanwhile are merged.</summary>
 internal sealed partial class ClusterFeed(
-    IClusterQueries queries, IPlanDesk plans, IHubContext<ClusterHub> hub, IOptions<JsonHubProtocolOptions> json, ApiOptions options,
+    IClusterQueries queries, IPlanDesk plans, HubSubscribers subscribers, IOptions<JsonHubProtocolOptions> json, ApiOptions options,
     TimeProvider time, ILogger<ClusterFeed> log) : BackgroundService
 {
     /// <summary>Topic and event: the number of the push.</summary>
@@ -39,25 +39,24 @@ internal sealed partial class ClusterFeed(
     /// <summary>Pushes what has changed since the last call.</summary>
     public async Task PushAsync(CancellationToken cancellation)
     {
-        var number = Interlocked.Increment(ref sequence);
-        await hub.Clients.Group(Changed).SendAsync(Changed, number, cancellation);
+        // Read first: a failure must not leave rows that count as sent.
+        var allPlans = await plans.ListAsync(cancellation);
+        var migrations = queries.Migrations().ToDictionary(m => m.Status.Id);
+        List<HubEvent> events = [new(Changed, Interlocked.Increment(ref sequence))];
         if (seenSummary.Update([queries.Summary()]) is [var summary])
         {
-            await hub.Clients.Group(Summary).SendAsync(Summary, summary, cancellation);
+            events.Add(new(Summary, summary));
         }
 
-        var migrations = queries.Migrations().ToDictionary(m => m.Status.Id);
         var moved = migrations.Values.Where(m => !seenMigrations.TryGetValue(m.Status.Id, out var old) || !Same(old, m)).OrderBy(m => m.Status.Id).ToList();
         seenMigrations = migrations;
         if (moved.Count > 0)
         {
-            await hub.Clients.Group(Migrations).SendAsync(Migrations, moved, cancellation);
+            events.Add(new(Migrations, moved));
         }
 
-        foreach (var plan in seenPlans.Update(await plans.ListAsync(cancellation)).OrderBy(p => p.MadeAt))
-        {
-            await hub.Clients.Group(Plan).SendAsync(Plan, plan, cancellation);
-        }
+        events.AddRange(seenPlans.Update(allPlans).OrderBy(p => p.MadeAt).Select(plan => new HubEvent(Plan, plan)));
+        subscribers.Publish(events);
     }
 
     /// <inheritdoc/>

@@ -18,7 +18,7 @@ namespace ShardConsole.ControlPlane.Api.Live;
 /// <para><c>Subscribe</c> answers the present number and sends the present summary to a subscriber of <c>summary</c>, so that nothing is missed between asking and listening.</para>
 /// </summary>
 [Authorize(Policy = Roles.Viewer)]
-internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
+internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers, HubSubscribers subscribers, IHubContext<ClusterHub> hub) : Hub
 {
     /// <summary>Address of the hub.</summary>
     public const string Path = "/hubs/cluster";
@@ -29,7 +29,10 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
     /// <inheritdoc/>
     public override Task OnConnectedAsync()
     {
-        callers.Add(Context);
+        // The hub instance does not outlive this call.
+        var (context, client) = (Context, hub.Clients.Client(Context.ConnectionId));
+        callers.Add(context);
+        subscribers.Add(context.ConnectionId, e => client.SendAsync(e.Topic, e.Payload, context.ConnectionAborted), context.Abort);
         return Task.CompletedTask;
     }
 
@@ -37,12 +40,12 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
     public override Task OnDisconnectedAsync(Exception? exception)
     {
         callers.Remove(Context);
-        return Task.CompletedTask;
+        return subscribers.RemoveAsync(Context.ConnectionId);
     }
 
     /// <summary>Begins to listen to topics; again is no error. Answers the number of the newest push.</summary>
     /// <exception cref="HubException">A topic is unknown, or outside the areas that the caller's key is bound to.</exception>
-    public async Task<long> Subscribe(string[]? topics)
+    public long Subscribe(string[]? topics)
     {
         var wanted = Checked(topics).ToList();
         var areas = AccessCheck.AreasOf(Context.User);
@@ -51,14 +54,10 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
             throw new HubException($"\"{Context.User?.Identity?.Name}\" is limited to {string.Join(", ", areas)}; the scope \"{closed}\" is required.");
         }
 
-        foreach (var topic in wanted)
+        subscribers.ChangeTopics(Context.ConnectionId, known => known.Union(wanted));
+        if (wanted.Contains(ClusterFeed.Summary))
         {
-            await Groups.AddToGroupAsync(Context.ConnectionId, topic, Context.ConnectionAborted);
-        }
-
-        if (topics!.Contains(ClusterFeed.Summary))
-        {
-            await Clients.Caller.SendAsync(ClusterFeed.Summary, feed.PresentSummary(), Context.ConnectionAborted);
+            subscribers.PublishTo(Context.ConnectionId, [new HubEvent(ClusterFeed.Summary, feed.PresentSummary())]);
         }
 
         return feed.Sequence;
@@ -66,13 +65,7 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
 
     /// <summary>Ends listening to topics.</summary>
     /// <exception cref="HubException">A topic is unknown.</exception>
-    public async Task Unsubscribe(string[]? topics)
-    {
-        foreach (var topic in Checked(topics))
-        {
-            await Groups.RemoveFromGroupAsync(Context.ConnectionId, topic, Context.ConnectionAborted);
-        }
-    }
+    public void Unsubscribe(string[]? topics) => subscribers.ChangeTopics(Context.ConnectionId, known => known.Except(Checked(topics)));
 
     // The area of REST that answers the same; null: the topic tells nothing but that something has changed.
     private static string? ScopeOf(string topic) => topic switch

@@ -14,7 +14,7 @@ internal sealed class BodyExamples : IDocumentFilter
     {
         ["id"] = "7c1e94d0", ["name"] = "night", ["reason"] = "the release is over", ["why"] = "sessions must stay on one shard", ["shard"] = "s-07", ["from"] = "n3", ["to"] = "n5", ["node"] = "n3", ["by"] = "ops-1",
         ["host"] = "rack-4", ["zone"] = "Europe/Berlin", ["timeZone"] = "Europe/Berlin", ["rule"] = "weekly friday 18:00", ["scope"] = "all", ["role"] = "operator", ["password"] = "a long password 1", ["code"] = "52b8de37ff011f48",
-        ["key"] = "cart:{eu-4471}:items", ["state"] = "proposed", ["url"] = "https://example.org/hook", ["address"] = "https://example.org/hook", ["detail"] = "12 moves, 2.1 GB", ["kind"] = "load", ["when"] = "trough",
+        ["key"] = "cart:{eu-4471}:items", ["state"] = "proposed", ["url"] = "https://example.org/hook", ["address"] = "https://example.org/hook", ["detail"] = "12 moves, 2.1 GB", ["kind"] = "load", ["when"] = "lowest-load",
         ["cursor"] = "MXxwbGFuc3w2Mzg", ["model"] = "combination", ["window"] = "night", ["title"] = "Segment 427", ["link"] = "/plans/7c1e", ["nodes"] = "n3", ["without"] = "n6", ["scopes"] = "plans", ["action"] = "Review plan 7c1e",
         ["kinds"] = "load", ["actions"] = "move", ["form"] = "json", ["events"] = "plan-proposed", ["forecastModel"] = "auto", ["plan"] = "7c1e94d0",
         ["keys"] = "cart:{eu-4471}:items", ["tags"] = "{tenant-3}", ["selector"] = "{job=\"valkey\"}", ["user"] = "ops-1", ["ca"] = "-----BEGIN CERTIFICATE-----…", ["headers"] = "X-Scope-OrgID: team-a",

@@ -66,24 +66,12 @@ internal static class OpenApiSetup
         generator.MapType<SegmentId>(() => new OpenApiSchema { Type = JsonSchemaType.Integer, Minimum = "0", Description = "A segment number." });
         generator.MapType<ShardId>(() => Text("A shard id, such as s-07."));
         generator.MapType<NodeId>(() => Text("A node id of 16 hexadecimal digits, or empty for none."));
-        generator.MapType<GroupId>(GroupIdSchema);
+        generator.MapType<GroupId>(() => Text("A shard id such as s-07, or \"meta\"."));
         generator.MapType<SlotSet>(() => Text("Slots and ranges of slots, such as \"16-31 40\"."));
         generator.MapType<uint>(() => new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int64" });
 
         // The format "time" requires an offset.
         generator.MapType<TimeOnly>(() => new OpenApiSchema { Type = JsonSchemaType.String, Format = "time-local" });
-    }
-
-    // Released documents described this string as an object. Their property names stay listed, and constrain nothing on a string.
-    private static OpenApiSchema GroupIdSchema()
-    {
-        var neverSent = new OpenApiSchema { Deprecated = true, Description = "Listed by mistake in earlier documents, and never sent." };
-        return new OpenApiSchema
-        {
-            Type = JsonSchemaType.String,
-            Description = "A shard id such as s-07, or \"meta\".",
-            Properties = new Dictionary<string, IOpenApiSchema> { ["value"] = neverSent, ["shard"] = neverSent },
-        };
     }
 
     /// <summary>"PageOfSegmentRow" for a page of segment rows.</summary>

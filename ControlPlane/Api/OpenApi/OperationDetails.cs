@@ -90,7 +90,8 @@ internal sealed class OperationDetails : IOperationFilter
             {
                 Name = IdempotencyFilter.Header,
                 In = ParameterLocation.Header,
-                Description = "A unique value of 1 to 128 characters. A retry within 24 h gets the original response. If the control plane stopped during the first request, the retry gets 409 with the code outcome-unknown.",
+                Description = "A unique value of 1 to 128 characters. A retry within 24 h gets the original response. "
+                    + "If the first request failed with 500 or was interrupted, the retry gets 409 with the code outcome-unknown.",
                 Schema = new OpenApiSchema { Type = JsonSchemaType.String, MaxLength = 128 },
             });
         }

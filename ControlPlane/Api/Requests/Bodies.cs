@@ -25,7 +25,7 @@ internal sealed record ApproveBody(DateTimeOffset? StartAt, string? Reason) : IB
 /// <summary>Schedules a plan.</summary>
 /// <param name="StartAt">Start time, in model time and in the future. Required with "at", and not allowed otherwise.</param>
 /// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>
-/// <param name="When">"now", "at" (default), "window" (the next maintenance window) or "lowest-load" (at the lowest forecast load; "trough" is an alias).</param>
+/// <param name="When">"now", "at" (default), "window" (the next maintenance window) or "lowest-load" (at the lowest forecast load).</param>
 internal sealed record ScheduleBody(DateTimeOffset? StartAt, string? Reason, string? When = null) : IBody;
 
 /// <summary>The reason for an action.</summary>

@@ -62,12 +62,17 @@ internal sealed record FileBody(string? Name, Stream Content, string Field)
     {
         using var hash = SHA256.Create();
         await using var content = new CryptoStream(file.Content, hash, CryptoStreamMode.Read, leaveOpen: true);
-        var answer = await take(file with { Content = content });
-        if (content.HasFlushedFinalBlock)
+        try
         {
-            http.Items[Mark] = Convert.ToHexString(SHA256.HashData([.. hash.Hash!, .. Encoding.UTF8.GetBytes(file.Name ?? "")]));
+            return await take(file with { Content = content });
         }
-
-        return answer;
+        finally
+        {
+            // Also after a failure: a file that arrived whole may have been applied.
+            if (content.HasFlushedFinalBlock)
+            {
+                http.Items[Mark] = Convert.ToHexString(SHA256.HashData([.. hash.Hash!, .. Encoding.UTF8.GetBytes(file.Name ?? "")]));
+            }
+        }
     }
 }

@@ -2,11 +2,10 @@ using ShardConsole.ControlPlane.Api.Answers;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
 
-/// <summary>How a caller asks for a page of a list: ?limit= and ?cursor=, or ?offset= as older callers do.</summary>
+/// <summary>How a caller asks for a page of a list: ?limit= and ?cursor=.</summary>
 /// <param name="Limit">Rows at most.</param>
-/// <param name="Offset">Rows to leave out; 0 where a cursor is given.</param>
-/// <param name="After">Where reading goes on; null: from the beginning, or from the offset.</param>
-internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
+/// <param name="After">Where reading goes on; null: from the beginning.</param>
+internal readonly record struct Paging(int Limit, PagePlace? After)
 {
     /// <summary>What the documents say of it.</summary>
     public const string Words = "limit: the page size. cursor: the previous response's cursor; it stays valid while rows are added. The Link header points to the next page.";
@@ -14,36 +13,29 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
     /// <summary>The same where the answer is a plain array.</summary>
     public const string ArrayWords = "Returns all rows, or one page if limit or cursor is given. The Link header points to the next page.";
 
-    private const int MaxOffset = 1_000_000;
     private const int ArrayLimit = 100;
     private const int MaxArrayLimit = 1000;
 
+    /// <summary>The rows before the page, for what <see cref="ReadByPlace"/> has read.</summary>
+    public int Offset => (int)Math.Clamp(After?.Order ?? 0, 0, int.MaxValue);
+
     /// <summary>Reads and checks them.</summary>
     /// <param name="list">Name of the list, as its cursors quote it.</param>
-    public static Paging Read(RequestCheck check, string list, int? limit, string? cursor, int? offset, int otherwise, int max)
+    public static Paging Read(RequestCheck check, string list, int? limit, string? cursor, int otherwise, int max)
     {
         var count = check.Number("limit", limit, otherwise, 1, max);
-        var from = check.Number("offset", offset, 0, 0, MaxOffset);
         PagePlace place = default;
         if (cursor is not null && !PageCursor.TryRead(list, cursor, out place))
         {
             check.Add("cursor", "Invalid cursor. Use one that this list returned, or omit it for the first page.");
         }
 
-        if (cursor is not null && offset is not null)
-        {
-            check.Add("offset", "Cannot be combined with cursor.");
-        }
-
-        return new Paging(count, from, cursor is null ? null : place);
+        return new Paging(count, cursor is null ? null : place);
     }
 
     /// <summary>The page of a list that is at hand and whose order changes: a cursor of it is a place.</summary>
-    public static Paging ReadByPlace(RequestCheck check, int? limit, string? cursor, int? offset, int otherwise, int max)
-    {
-        var paging = Read(check, PageCursor.ByPlace, limit, cursor, offset, otherwise, max);
-        return paging.After is { Order: >= 0 and <= int.MaxValue } at ? paging with { Offset = (int)at.Order, After = null } : paging;
-    }
+    public static Paging ReadByPlace(RequestCheck check, int? limit, string? cursor, int otherwise, int max) =>
+        Read(check, PageCursor.ByPlace, limit, cursor, otherwise, max);
 
     /// <summary>The page of a list that is at hand, in its own order, for what <see cref="ReadByPlace"/> has read.</summary>
     public Page<T> ByPlace<T>(IReadOnlyList<T> all, HttpContext http)
@@ -53,7 +45,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
         var (next, more) = (Offset + items.Count, Offset + items.Count < all.Count && items.Count > 0);
         var cursor = more ? PageCursor.Of(PageCursor.ByPlace, next, "") : null;
         Link(http, cursor);
-        return new Page<T>(items, more ? next : null, all.Count, cursor);
+        return new Page<T>(items, all.Count, cursor);
     }
 
     /// <summary>The page of a list that is at hand, the largest order first.</summary>
@@ -61,12 +53,12 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
         where T : notnull
     {
         var sorted = all.OrderByDescending(order).ThenBy(key, StringComparer.Ordinal).ToList();
-        var first = After is { } after ? sorted.TakeWhile(r => order(r) > after.Order || (order(r) == after.Order && string.CompareOrdinal(key(r), after.Key) <= 0)).Count() : Offset;
+        var first = After is { } after ? sorted.TakeWhile(r => order(r) > after.Order || (order(r) == after.Order && string.CompareOrdinal(key(r), after.Key) <= 0)).Count() : 0;
         var items = sorted.Skip(first).Take(IsWhole(http) ? sorted.Count : Limit).ToList();
         var more = first + items.Count < sorted.Count && items.Count > 0;
         var cursor = more ? PageCursor.Of(list, order(items[^1]), key(items[^1])) : null;
         Link(http, cursor);
-        return new Page<T>(items, more ? first + items.Count : null, sorted.Count, cursor);
+        return new Page<T>(items, sorted.Count, cursor);
     }
 
     /// <summary>The same for lists whose answers have been plain arrays: all rows where neither limit nor cursor is given, else the rows of a page, and its cursor in the headers.</summary>
@@ -79,7 +71,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
         }
 
         var check = new RequestCheck();
-        var paging = Read(check, list, limit, cursor, null, ArrayLimit, MaxArrayLimit);
+        var paging = Read(check, list, limit, cursor, ArrayLimit, MaxArrayLimit);
         return check.Refusal ?? Results.Ok(paging.Of(list, all, order, key, http).Items);
     }
 
@@ -91,7 +83,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
             return;
         }
 
-        var query = http.Request.Query.Where(q => q.Key is not ("cursor" or "offset" or "before"))
+        var query = http.Request.Query.Where(q => q.Key != "cursor")
             .SelectMany(q => q.Value.Select(v => $"{Uri.EscapeDataString(q.Key)}={Uri.EscapeDataString(v ?? "")}")).Append($"cursor={cursor}");
         http.Response.Headers.Link = $"<{http.Request.PathBase}{http.Request.Path}?{string.Join('&', query)}>; rel=\"next\"";
     }

@@ -44,7 +44,7 @@ internal sealed class ApiKeyHandler(
 
         if (await keys.FindAsync(secret, Context.RequestAborted) is not { } key)
         {
-            return AuthenticateResult.Fail("The API key is unknown, revoked or expired.");
+            return AuthenticateResult.Fail(ApiKeyStore.Refused);
         }
 
         var identity = new ClaimsIdentity(

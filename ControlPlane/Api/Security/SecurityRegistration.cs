@@ -25,10 +25,10 @@ internal static class SecurityRegistration
             o.Cookie.Name = "shardconsole-form";
             o.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
         });
-        services.AddSingleton(options).AddSingleton<SignInThrottle>();
+        services.AddSingleton(options).AddSingleton<SignInThrottle>().AddSingleton<AccessChanges>();
         services.AddSingleton<IPasswordHasher<UserRow>>(new PasswordHasher<UserRow>());
         services.AddSingleton(p => ActivatorUtilities.CreateInstance<UserStore>(p, options, TimeProvider.System));
-        services.AddSingleton(p => new SessionStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), options, TimeProvider.System));
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<SessionStore>(p, options, TimeProvider.System));
         services.AddSingleton(p => new ApiKeyStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System, options));
         services.AddSingleton(p => new AuditTrail(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System));
         services.AddSingleton(_ => new SetupCode(TimeProvider.System.GetUtcNow().AddMinutes(options.SetupLinkMinutes)));

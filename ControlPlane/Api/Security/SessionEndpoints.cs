@@ -44,7 +44,8 @@ internal static class SessionEndpoints
         all.MapGet("", async (int? limit, string? cursor, HttpContext http, SessionStore sessions, CancellationToken cancellation) =>
                 Paging.Rows("sessions", await sessions.ListAsync(cancellation), s => s.Id, _ => "", limit, cursor, http))
             .WithName("ListSessions").WithSummary("List active sessions, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<OpenSession>>().ProducesValidationProblem();
-        all.MapDelete("/{id:long}", EndAsync).WithName("EndSession").WithSummary("End a session; its open pages close within ten seconds").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
+        all.MapDelete("/{id:long}", EndAsync).WithName("EndSession").WithSummary("End a session; its open pages accept no further action")
+            .Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
     }
 
     private static async Task<IResult> SetupFormAsync(HttpContext http, IAntiforgery antiforgery, Enrolment enrolment)

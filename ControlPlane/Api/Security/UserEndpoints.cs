@@ -84,7 +84,8 @@ internal static class UserEndpoints
         return Results.Created($"/api/v1/users/{user.Id}", View(user));
     }
 
-    private static async Task<IResult> ChangeAsync(long id, UserChange request, UserStore users, ApiKeyStore keys, AuditTrail audit, HttpContext http, CancellationToken cancellation)
+    private static async Task<IResult> ChangeAsync(
+        long id, UserChange request, UserStore users, AuditTrail audit, HttpContext http, CancellationToken cancellation)
     {
         if ((request.Role ?? request.Password) is not null && AccessCheck.LeadsOut(http) is { } bound)
         {
@@ -119,12 +120,12 @@ internal static class UserEndpoints
         }
 
         var what = string.Join(", ", new[] { request.Role is null ? null : $"role {request.Role}", request.Password is null ? null : "new password", request.Disabled is { } off ? off ? "disabled" : "enabled" : null }.Where(w => w is not null));
-        keys.Forget();
         await audit.AddAsync(Caller.Of(http), "user-changed", user.Name, what, cancellation);
         return Results.Ok(View(user));
     }
 
-    private static async Task<IResult> RemoveAsync(long id, UserStore users, ApiKeyStore keys, AuditTrail audit, HttpContext http, CancellationToken cancellation)
+    private static async Task<IResult> RemoveAsync(
+        long id, UserStore users, AuditTrail audit, HttpContext http, CancellationToken cancellation)
     {
         var (user, refusal) = await users.RemoveAsync(id, cancellation);
         if (user is null)
@@ -132,7 +133,6 @@ internal static class UserEndpoints
             return Refused(id, refusal);
         }
 
-        keys.Forget();
         await audit.AddAsync(Caller.Of(http), "user-removed", user.Name, user.Role, cancellation);
         return Results.NoContent();
     }

@@ -34,6 +34,9 @@ internal sealed partial class WebhookDriver(
     /// <summary>One look: queues what came to be, and begins to send what is due. One caller at a time.</summary>
     public async Task TurnAsync(CancellationToken cancellation)
     {
+        // Events are read from the audit log, which may have rows that a full disk has delayed.
+        await (audit?.MaybeSaveDeferredAsync(cancellation) ?? Task.CompletedTask);
+
         // The status is held back while silences cover all of its causes.
         var (muted, status) = (silences is null ? [] : await silences.ListAsync(cancellation), health.Settled);
         var isSilenced = status is { Status: not ClusterStatus.Ok }

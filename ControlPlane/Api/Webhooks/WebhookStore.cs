@@ -13,6 +13,7 @@ namespace ShardConsole.ControlPlane.Api.Webhooks;
 /// <summary>
 /// What webhooks wait to tell, as rows. What was found and how far was looked are kept in one transaction: after a crash no event is missing and none is found twice.
 /// A delivery may be sent twice (its attempt was taken, the program died before it was noted); its number tells.
+/// While the disk is full, all of that is in a <see cref="WebhookBacklog"/>, which a crash loses.
 /// </summary>
 internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, WebhookOptions options)
 {
@@ -25,6 +26,8 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     private const int AuditBatch = 500;
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
+    private readonly WebhookBacklog backlog = new(options);
+
     /// <summary>Looks at the audit and at how the cluster stands, and queues what came to be for the webhooks that want it. Answers how many deliveries it queued.</summary>
     /// <param name="incidents">The open ones; null while they are unknown.</param>
     public async Task<int> GatherAsync(
@@ -32,7 +35,7 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var kept = await db.Settings.FirstOrDefaultAsync(s => s.Name == MemoryName, cancellation);
-        var memory = kept is null ? WebhookMemory.Fresh : JsonSerializer.Deserialize<WebhookMemory>(kept.Value, Json)!;
+        var memory = backlog.Memory ?? (kept is null ? WebhookMemory.Fresh : JsonSerializer.Deserialize<WebhookMemory>(kept.Value, Json)!);
         if (memory.Audit < 0)
         {
             // What happened before there were webhooks is not told.
@@ -68,11 +71,13 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         };
         (events, var open) = OpenEvents.Track(events, memory.Open, Holds, now);
         var webhooks = await db.Webhooks.AsNoTracking().Where(w => w.Enabled).OrderBy(w => w.Id).ToListAsync(cancellation);
-        var queued = 0;
+        var unsaved = backlog.Snapshot();
+        var deliveries = new List<WebhookDeliveryRow>();
         foreach (var webhook in webhooks)
         {
             var known = memory.Subscriptions is { } earlier ? earlier.GetValueOrDefault(webhook.Id, "") : webhook.Events;
-            queued += await QueueAsync(db, webhook, OpenEvents.For(known.Split(' '), events, open), now, cancellation);
+            var due = OpenEvents.For(known.Split(' '), events, open);
+            deliveries.AddRange(await DeliveriesAsync(db, webhook, due, unsaved, now, cancellation));
         }
 
         memory = memory with
@@ -82,7 +87,7 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             Open = open,
         };
         var text = JsonSerializer.Serialize(memory, Json);
-        if (events.Count == 0 && kept?.Value == text)
+        if (events.Count == 0 && kept?.Value == text && unsaved.Count == 0 && backlog.Memory is null)
         {
             return 0;
         }
@@ -96,8 +101,21 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             kept.Value = text;
         }
 
-        await db.SaveChangesAsync(cancellation);
-        return queued;
+        try
+        {
+            // New deliveries have to sort behind those of the backlog.
+            backlog.AssignIds(unsaved.Count > 0 ? deliveries : [], now);
+            await TrackAsync(db, unsaved, cancellation);
+            db.WebhookDeliveries.AddRange(deliveries);
+            await db.SaveChangesAsync(cancellation);
+            backlog.Saved(unsaved);
+        }
+        catch (Exception e) when (StorageFault.Is(e))
+        {
+            backlog.Add(memory, deliveries, now);
+        }
+
+        return deliveries.Count(delivery => delivery.State == Waiting);
     }
 
     /// <summary>Webhooks that are on and have a delivery to send, each with its oldest one: a webhook hears in order.</summary>
@@ -105,13 +123,16 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     public async Task<IReadOnlyList<(WebhookRow Webhook, WebhookDeliveryRow Delivery)>> HeadsAsync(DateTimeOffset now, CancellationToken cancellation, long? only = null)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var unsaved = backlog.Snapshot();
         var heads = new List<(WebhookRow, WebhookDeliveryRow)>();
         foreach (var webhook in await db.Webhooks.AsNoTracking().Where(w => w.Enabled && (only == null || w.Id == only)).OrderBy(w => w.Id).ToListAsync(cancellation))
         {
-            var head = await db.WebhookDeliveries.AsNoTracking().Where(d => d.WebhookId == webhook.Id && d.State == Waiting).OrderBy(d => d.Id).FirstOrDefaultAsync(cancellation);
+            var (stored, inMemory) = WaitingOf(db, webhook.Id, unsaved);
+            var first = await stored.OrderBy(d => d.Id).Take(1).ToListAsync(cancellation);
+            var head = first.Concat(inMemory).MinBy(d => d.Id)?.Copy();
             if (head is not null && (head.NextAt <= now || (Backoff.MayHurry(head.Status, now - head.TriedAt)
-                && await db.WebhookDeliveries.AnyAsync(
-                    d => d.WebhookId == webhook.Id && d.State == Waiting && d.Kind == WebhookKinds.Incident, cancellation))))
+                && (inMemory.Exists(d => d.Kind == WebhookKinds.Incident)
+                    || await stored.AnyAsync(d => d.Kind == WebhookKinds.Incident, cancellation)))))
             {
                 heads.Add((webhook, head));
             }
@@ -123,15 +144,18 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     /// <summary>Keeps what became of an attempt, and forgets the oldest ended deliveries beyond the limit. What was removed meanwhile stays removed.</summary>
     public async Task SaveAsync(WebhookDeliveryRow delivery, CancellationToken cancellation)
     {
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        await db.WebhookDeliveries.Where(d => d.Id == delivery.Id).ExecuteUpdateAsync(
-            d => d.SetProperty(x => x.State, delivery.State).SetProperty(x => x.Attempts, delivery.Attempts).SetProperty(x => x.Status, delivery.Status)
-                .SetProperty(x => x.Error, delivery.Error).SetProperty(x => x.TriedAt, delivery.TriedAt).SetProperty(x => x.NextAt, delivery.NextAt),
-            cancellation);
-        var last = await db.WebhookDeliveries.Where(d => d.WebhookId == delivery.WebhookId && d.State != Waiting).OrderByDescending(d => d.Id).Select(d => d.Id).Skip(options.MaxKept).FirstOrDefaultAsync(cancellation);
-        if (last > 0)
+        if (backlog.TryUpdate(delivery))
         {
-            await db.WebhookDeliveries.Where(d => d.WebhookId == delivery.WebhookId && d.State != Waiting && d.Id <= last).ExecuteDeleteAsync(cancellation);
+            return;
+        }
+
+        try
+        {
+            await WriteAttemptAsync(delivery, cancellation);
+        }
+        catch (Exception e) when (StorageFault.Is(e))
+        {
+            backlog.AddAttempt(delivery);
         }
     }
 
@@ -183,26 +207,77 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         return (events, rows.Count);
     }
 
-    private async Task<int> QueueAsync(
-        ControlPlaneDb db, WebhookRow webhook, IEnumerable<WebhookEvent> events, DateTimeOffset now, CancellationToken cancellation)
+    /// <summary>A webhook's waiting deliveries: the stored ones that the backlog does not supersede, and those in the backlog.</summary>
+    private static (IQueryable<WebhookDeliveryRow> Stored, List<WebhookDeliveryRow> InMemory) WaitingOf(
+        ControlPlaneDb db, long webhook, List<UnsavedDelivery> unsaved)
+    {
+        var own = unsaved.Select(d => d.Row).Where(d => d.WebhookId == webhook).ToList();
+        var ids = own.ConvertAll(d => d.Id);
+        var stored = db.WebhookDeliveries.AsNoTracking().Where(d => d.WebhookId == webhook && d.State == Waiting);
+        return (ids.Count == 0 ? stored : stored.Where(d => !ids.Contains(d.Id)), own.FindAll(d => d.State == Waiting));
+    }
+
+    /// <summary>Adds the backlog to the context's changes, except for the deliveries of webhooks that have been removed.</summary>
+    private static async Task TrackAsync(ControlPlaneDb db, List<UnsavedDelivery> unsaved, CancellationToken cancellation)
+    {
+        if (unsaved.Count == 0)
+        {
+            return;
+        }
+
+        var ids = unsaved.ConvertAll(d => d.Row.Id);
+        var stored = await db.WebhookDeliveries.Where(d => ids.Contains(d.Id)).Select(d => d.Id).ToHashSetAsync(cancellation);
+        var webhooks = await db.Webhooks.Select(w => w.Id).ToHashSetAsync(cancellation);
+        foreach (var (row, isNew) in unsaved)
+        {
+            if (stored.Contains(row.Id))
+            {
+                db.WebhookDeliveries.Update(row.Copy());
+            }
+            else if (isNew && webhooks.Contains(row.WebhookId))
+            {
+                db.WebhookDeliveries.Add(row.Copy());
+            }
+        }
+    }
+
+    private async Task WriteAttemptAsync(WebhookDeliveryRow delivery, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        await db.WebhookDeliveries.Where(d => d.Id == delivery.Id).ExecuteUpdateAsync(
+            d => d.SetProperty(x => x.State, delivery.State).SetProperty(x => x.Attempts, delivery.Attempts).SetProperty(x => x.Status, delivery.Status)
+                .SetProperty(x => x.Error, delivery.Error).SetProperty(x => x.TriedAt, delivery.TriedAt).SetProperty(x => x.NextAt, delivery.NextAt),
+            cancellation);
+        var last = await db.WebhookDeliveries.Where(d => d.WebhookId == delivery.WebhookId && d.State != Waiting).OrderByDescending(d => d.Id).Select(d => d.Id).Skip(options.MaxKept).FirstOrDefaultAsync(cancellation);
+        if (last > 0)
+        {
+            await db.WebhookDeliveries.Where(d => d.WebhookId == delivery.WebhookId && d.State != Waiting && d.Id <= last).ExecuteDeleteAsync(cancellation);
+        }
+    }
+
+    private async Task<List<WebhookDeliveryRow>> DeliveriesAsync(
+        ControlPlaneDb db, WebhookRow webhook, IEnumerable<WebhookEvent> events, List<UnsavedDelivery> unsaved, DateTimeOffset now,
+        CancellationToken cancellation)
     {
         var wanted = events.Where(e => WebhookForms.Receives(webhook.Form, webhook.Events.Split(' '), e)).ToList();
         if (wanted.Count == 0)
         {
-            return 0;
+            return [];
         }
 
-        var room = options.MaxWaiting - await db.WebhookDeliveries.CountAsync(d => d.WebhookId == webhook.Id && d.State == Waiting, cancellation);
+        var (stored, inMemory) = WaitingOf(db, webhook.Id, unsaved);
+        var room = options.MaxWaiting - inMemory.Count - await stored.CountAsync(cancellation);
+        var rows = new List<WebhookDeliveryRow>();
         foreach (var (position, e) in wanted.Index())
         {
             var fits = position < room;
-            db.WebhookDeliveries.Add(new WebhookDeliveryRow
+            rows.Add(new WebhookDeliveryRow
             {
                 WebhookId = webhook.Id, Kind = e.Phase == EventPhase.Resolved ? WebhookKinds.Resolved : e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
                 Error = fits ? "" : $"Dropped: {options.MaxWaiting} deliveries were already queued, which is the limit (Webhooks:MaxWaiting).",
             });
         }
 
-        return Math.Clamp(room, 0, wanted.Count);
+        return rows;
     }
 }

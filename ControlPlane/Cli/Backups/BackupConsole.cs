@@ -18,7 +18,8 @@ internal sealed class BackupConsole(TextWriter error)
     public string OnFailure { get; set; } = "";
 
     public static string Describe(BackupSummary backup) => backup.Header.HasKeys
-        ? $"{backup.Keys} keys ({backup.ExpiringKeys} with an expiry) and the control plane's state, {Show.Bytes(backup.Bytes)}"
+        ? $"{backup.Keys} keys ({backup.ExpiringKeys} with an expiry){LibrariesOf(backup)} and the control plane's state, "
+            + Show.Bytes(backup.Bytes)
         : $"the control plane's state only, {Show.Bytes(backup.Bytes)}";
 
     /// <exception cref="StartupException">The file cannot be opened, or is a pipe.</exception>
@@ -103,4 +104,7 @@ internal sealed class BackupConsole(TextWriter error)
         Say($"{message.TrimEnd('.')}. {OnFailure}".TrimEnd());
         return exitCode;
     }
+
+    private static string LibrariesOf(BackupSummary backup) =>
+        backup.Libraries.Count == 0 ? "" : $", {Show.Of(backup.Libraries.Count, "function library", "function libraries")}";
 }

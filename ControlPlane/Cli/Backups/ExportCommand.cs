@@ -1,18 +1,35 @@
 using System.CommandLine;
 using ShardConsole.Shared.Backup;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Cli.Backups;
 
-/// <summary>"export": prints the keys of a backup, or of a stopped node, as commands for "redis-cli --pipe".</summary>
+/// <summary>"export": prints the keys of a backup, or of stopped nodes, as commands for "redis-cli --pipe".</summary>
 internal static class ExportCommand
 {
     public static Command Create(TextWriter error)
     {
-        var source = new Argument<string>("source") { Description = "A backup file, or the data folder of a stopped node" };
+        var source = new Argument<string[]>("source")
+        {
+            Description = "A backup file, or the data folders of a cluster's stopped nodes",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var command = new Command("export", "Prints keys as commands for \"redis-cli --pipe\".") { source };
-        command.SetAction((parsed, cancellation) => parsed.GetValue(source)! is var path && Directory.Exists(path)
-            ? Task.FromResult(NodeCommand.Run(["export", path], error))
-            : RunAsync(path, RespExport.OpenStandardOutput(), error, cancellation));
+        command.SetAction((parsed, cancellation) =>
+        {
+            var paths = parsed.GetValue(source)!;
+            if (Array.Find(paths, path => !Directory.Exists(path)) is not { } file)
+            {
+                return Task.FromResult(NodeCommand.Run(["export", .. paths], error));
+            }
+
+            if (paths.Length > 1)
+            {
+                throw new StartupException($"{file} is no folder. Name either one backup file, or the data folders of nodes.");
+            }
+
+            return RunAsync(file, RespExport.OpenStandardOutput(), error, cancellation);
+        });
         return command;
     }
 
@@ -29,6 +46,11 @@ internal static class ExportCommand
             console.OnFailure = "The export is incomplete.";
             var exported = await console.WithProgressAsync("Exporting", async progress =>
             {
+                foreach (var library in backup.Summary.Libraries)
+                {
+                    RespExport.WriteLibrary(output, library);
+                }
+
                 var keys = 0L;
                 await foreach (var batch in backup.ReadKeysAsync(cancellation))
                 {

@@ -71,7 +71,7 @@ internal static class DrainCommand
         };
     }
 
-    // By default, a Valkey or Redis primary that loses its last slot becomes a replica of the new owner, which ends the drain.
+    // Where replica migration could not be turned off, a primary that loses its last slot becomes a replica, which ends the drain.
     private static async Task<bool> IsReplicaAsync(Invocation run, MemberRow member) =>
         (await run.GetAsync("nodes")).Read<NodeRow[]>().Any(node => node.Id == member.Id && node.Role == "replica");
 }

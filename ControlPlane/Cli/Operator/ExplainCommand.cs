@@ -28,6 +28,7 @@ internal static class ExplainCommand
         print.Fields(
         [
             ("Server", server.Node), ("CPU", server.Utilisation is { } ratio ? Show.Percent(ratio) + parts : "unknown"),
+            ("Main cause", server.Undecided ? "not known yet" : null),
             ("Change", server.Change), ("Memory", server.Memory is null ? null : MemoryText.Totals(server.Memory)),
             ("Limits", HeatText.Limits(server)), ("Round trip", HeatText.Of(server.RoundTrip)),
         ]);

@@ -60,7 +60,8 @@ internal static class MigrationPolls
     private static WaitState State(JsonElement json, MigrationStatus status, int? exitCode)
     {
         var item = MigrationViews.Progress(status);
-        var why = status.Phase.IsCommitted() ? null : status.Log.LastOrDefault(entry => entry.Reason.Length > 0)?.Reason;
+        var isSelfEvident = status.Phase.IsCommitted() && status.Verification is null;
+        var why = isSelfEvident ? null : status.Log.LastOrDefault(entry => entry.Reason.Length > 0)?.Reason;
         return new WaitState([item], json, exitCode, $"{item.Name}: {item.State}{(why is null ? "" : $" ({why})")}");
     }
 }

@@ -37,8 +37,7 @@ internal sealed class PlanCommands
     /// <param name="text">The value of --at.</param>
     public static ScheduleBody ScheduleOf(string text, string? reason) => text switch
     {
-        "window" => new ScheduleBody(null, reason, "window"),
-        "lowest-load" or "trough" => new ScheduleBody(null, reason, "trough"),
+        "window" or "lowest-load" => new ScheduleBody(null, reason, text),
         _ when DateTimeOffset.TryParseExact(
             text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
             new ScheduleBody(time, reason),

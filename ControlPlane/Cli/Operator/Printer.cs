@@ -34,9 +34,6 @@ internal sealed class Printer(CommandHost host, bool asJson)
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
     private bool hasPrinted;
 
-    /// <summary>A script reads a pipe, so its columns and units stay as they were released.</summary>
-    public bool IsTerminal => host.OutputTerminal is not null;
-
     public bool IsJson => asJson;
 
     /// <summary>Prints the JSON if it was requested, and otherwise calls <paramref name="text"/>.</summary>

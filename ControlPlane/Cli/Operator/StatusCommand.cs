@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
 using Spectre.Console;
@@ -23,7 +22,7 @@ internal static class StatusCommand
     private static async Task<int> ShowAsync(Invocation run)
     {
         var json = await run.GetAsync("cluster");
-        var cluster = Read(json);
+        var cluster = json.Read<ClusterSummary>();
         var (exitCode, color) = cluster.Status switch
         {
             ClusterStatus.Ok => (ExitCodes.Ok, Color.Green),
@@ -74,15 +73,9 @@ internal static class StatusCommand
     private static async Task<WaitState> PollAsync(Invocation run)
     {
         var json = await run.GetAsync("cluster");
-        var cluster = Read(json);
+        var cluster = json.Read<ClusterSummary>();
         var isOk = cluster.Status == ClusterStatus.Ok;
         var item = new WaitItem("Status", $"{Show.Word(cluster.Status)}. {cluster.StatusReason}".TrimEnd(' ', '.'), isOk ? 1 : 0);
         return new WaitState([item], json, isOk ? ExitCodes.Ok : null, $"Cluster {cluster.Name} is ok.");
     }
-
-    // An older control plane reports no status, which must not pass for "ok".
-    private static ClusterSummary Read(JsonElement json) =>
-        json.Read<ClusterSummary>() is var cluster && json.TryGetProperty("status", out _)
-            ? cluster
-            : throw ResponseJson.Unexpected("it has no status");
 }

@@ -32,8 +32,8 @@ internal static class TopCommand
         var result = new { Segments = segments.Select(segment => segment.Json), HotKeys = keys, HotKeysUnknown = unknown, Slots = slots };
         run.Print.Result(result, () =>
         {
-            // On a terminal, a Valkey or Redis Cluster is shown by its slots alone.
-            var bySlots = cluster.Capabilities.HasPrimaries && run.Print.IsTerminal && slots.Count > 0 && !byPeak;
+            // A Valkey or Redis Cluster is shown by its slots alone.
+            var bySlots = cluster.Capabilities.HasPrimaries && slots.Count > 0 && !byPeak;
             void PrintSlots() => run.Print.Table(
                 ["KEYS", "SLOT", cluster.Capabilities.HasPrimaries ? "PRIMARY" : "LEADER", "CPU", "COUNT", "SIZE"],
                 slots.Select(slot => Row(slot.Read<HotSlot>())));
@@ -81,9 +81,9 @@ internal static class TopCommand
         {
             return (await run.Api.ListAsync("key-groups/slots", run.Cancellation, enough: limit)).EnumerateArray();
         }
-        catch (RemoteException e) when (e.Status is 403 or 404)
+        catch (RemoteException e) when (e.Status is 403)
         {
-            // The control plane is older, or the key's scopes are.
+            // The rest must not depend on the key's other scopes.
             run.Print.Note($"The slots are left out. {e.Message}");
             return [];
         }

@@ -23,7 +23,7 @@ internal static class TopologyCommands
             var shards = await run.GetAsync("shards");
             var nodes = (await run.GetAsync("nodes")).Read<NodeRow[]>();
             var terms = ClusterTerms.Of(nodes);
-            var isBrief = terms.HasPrimaries && run.Print.IsTerminal;
+            var isBrief = terms.HasPrimaries;
             Cell Load(ShardRow shard, double millicores) => isBrief
                 ? Show.Percent(millicores / nodes.FirstOrDefault(n => n.Leads.Contains(shard.Id))?.Capacity.CpuMillicores ?? double.NaN)
                 : Cell.Load(millicores);

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
+using ShardConsole.ControlPlane.Administration.Identity;
 
 namespace ShardConsole.ControlPlane.Cli.Remote;
 
@@ -145,7 +146,7 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
 
         var (exitCode, message) = (status, code) switch
         {
-            (401, _) => (ExitCodes.Denied, "The API key is unknown, revoked or expired. Check SHARDCONSOLE_KEY."),
+            (401, _) => (ExitCodes.Denied, $"{ApiKeyStore.Refused} Check SHARDCONSOLE_KEY."),
             (403, _) => (ExitCodes.Denied, detail),
             (400, _) => (ExitCodes.Usage, detail),
             (_, Contracts.Unsupported.Code) => (ExitCodes.Unsupported, detail),

@@ -3,12 +3,11 @@ using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Cli.Series;
 
-/// <summary>Settles numbers like 1,200 from the file's other numbers, or else from its separator.</summary>
-internal sealed class DecimalMarks(char separator, InputWarnings warnings)
+/// <summary>Settles numbers like 1,200 from the file's other numbers.</summary>
+internal sealed class DecimalMarks(char separator)
 {
     private bool hasPoint;
     private bool hasComma;
-    private bool hasWarned;
 
     public void Note(ParsedNumber number)
     {
@@ -31,22 +30,15 @@ internal sealed class DecimalMarks(char separator, InputWarnings warnings)
             return isPoint == hasPoint ? asDecimal : point.Value;
         }
 
-        if ((isPoint && separator == ',') || (hasWarned && (isPoint || separator == ';')))
+        // Where commas separate the fields, the decimal mark is the point.
+        if (isPoint && separator == ',')
         {
             return asDecimal;
         }
 
         var text = asDecimal.ToString("0.000", CultureInfo.InvariantCulture).Replace('.', isPoint ? '.' : ',');
         var (own, other) = isPoint ? (DecimalMark.Point, DecimalMark.Comma) : (DecimalMark.Comma, DecimalMark.Point);
-        if (!isPoint && separator != ';')
-        {
-            throw new InputException(
-                point.Line,
-                $"'{text}' can be read in two ways; add --decimal {other} for {point.Value}, or --decimal {own} for {asDecimal}");
-        }
-
-        hasWarned = true;
-        warnings.Add(point.Line, $"'{text}' was read as {asDecimal}, and others like it; if it is {point.Value}, add --decimal {other}");
-        return asDecimal;
+        throw new InputException(
+            point.Line, $"'{text}' can be read in two ways; add --decimal {other} for {point.Value}, or --decimal {own} for {asDecimal}");
     }
 }

@@ -11,8 +11,8 @@ internal static class PrometheusSeries
     /// <summary>The document is parsed whole.</summary>
     public const int MaxMegabytes = 32;
 
-    public static bool Matches(ReadOnlySpan<byte> start) =>
-        start is [(byte)'{' or (byte)'[', .. var rest] && rest.TrimStart(" \t\r\n"u8) is [(byte)'"' or (byte)'{' or (byte)']', ..];
+    public static bool Matches(ReadOnlySpan<char> start) =>
+        start is ['{' or '[', .. var rest] && rest.TrimStart() is ['"' or '{' or ']', ..];
 
     public static IEnumerable<SeriesValue> Read(InputFile file)
     {
@@ -50,16 +50,11 @@ internal static class PrometheusSeries
 
     private static JsonDocument Parse(InputFile file)
     {
-        var bytes = file.ReadAll(MaxMegabytes << 20)
+        var text = file.ReadAll(MaxMegabytes << 20)
             ?? throw new InputException(0, $"the JSON holds more than {MaxMegabytes} MiB, the limit; query fewer series, or use CSV");
-        if (!System.Text.Unicode.Utf8.IsValid(bytes.Span))
-        {
-            throw new InputException(0, "the JSON is not UTF-8; save it as UTF-8");
-        }
-
         try
         {
-            return JsonDocument.Parse(bytes, new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+            return JsonDocument.Parse(text, new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         }
         catch (JsonException e)
         {

@@ -39,7 +39,7 @@ internal sealed class SeriesFile(InputFile file, ReadOptions options, InputWarni
     public IEnumerable<ReadSeries> Read(int horizon)
     {
         table = PrometheusSeries.Matches(file.Start) ? null : new SeriesTable(new InputLines(file), options, warnings);
-        var marks = new DecimalMarks(table?.Separator ?? ',', warnings);
+        var marks = new DecimalMarks(table?.Separator ?? ',');
         var builder = new SeriesBuilder(horizon, options.Zone, warnings);
         var (held, isGrouped) = (0, true);
         foreach (var value in table?.Read() ?? PrometheusSeries.Read(file))

@@ -30,7 +30,6 @@ internal sealed record SeriesHeader(IReadOnlyList<string> Names, int Time, int[]
 
         if (Table.FindHeader(lines, (row, next) => Score(row, [.. next.Take(5)], options)) is not var (table, row))
         {
-            lines.ThrowIfDamaged();
             var first = lines.Ahead().FirstOrDefault(new TextLine(1, "", ""));
             throw new InputException(first.Number, first.IsTooLong ? InputLines.TooLong
                 : first.IsBlank ? $"the file is empty; it needs a header such as {Example}"
@@ -38,7 +37,7 @@ internal sealed record SeriesHeader(IReadOnlyList<string> Names, int Time, int[]
         }
 
         table.SkipHeader(row);
-        var names = row.Fields.Select(name => name.Trim()).ToList();
+        var names = row.Fields.Select(name => RawText.RequireUtf8(name.Trim(), row.Line)).ToList();
         Array.ForEach(Roles, role => role.Require(names, row.Line, options));
         var sample = table.Sample();
         var header = Of(names, TimeOf(row, [.. sample.Take(5)], options), sample, options.Columns);

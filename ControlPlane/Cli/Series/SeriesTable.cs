@@ -12,6 +12,7 @@ internal sealed partial class SeriesTable
     private readonly TimeColumn times;
     private readonly ReadOptions options;
     private readonly InputWarnings warnings;
+    private readonly UnusableRows unusable = new();
 
     public SeriesTable(InputLines lines, ReadOptions options, InputWarnings warnings)
     {
@@ -27,9 +28,11 @@ internal sealed partial class SeriesTable
 
     public IEnumerable<SeriesValue> Read()
     {
-        for (var isFirst = true; table.Read() is { } row; isFirst = false)
+        var rows = 0L;
+        while (table.Read() is { } row)
         {
-            if (!TryTime(row, isFirst, out var time))
+            Array.ForEach(row.Fields, field => RawText.RequireUtf8(field, row.Line));
+            if (!TryTime(row, isFirst: rows++ == 0, out var time))
             {
                 continue;
             }
@@ -37,16 +40,18 @@ internal sealed partial class SeriesTable
             var label = header.Labels is [var only] ? row[only].Trim() : string.Join(' ', header.Labels.Select(i => row[i].Trim())).Trim();
             if (label.Length == 0 && header.Labels.Length > 0)
             {
-                throw new InputException(row.Line, $"'{RawText.Excerpt(row.Text)}' names no series");
+                unusable.Add(row.Line, $"'{RawText.Excerpt(row.Text)}' names no series");
+                continue;
             }
 
             foreach (var column in header.Values)
             {
                 var name = label.Length == 0 ? header.Names[column] : header.Values.Length == 1 ? label : $"{label} {header.Names[column]}";
-                yield return new SeriesValue(RawText.AsName(name, row.Line, warnings), row.Line, time, Number(row, column));
+                yield return new SeriesValue(name, row.Line, time, Number(row, column));
             }
         }
 
+        unusable.Report(rows, warnings);
         if (times.HasLocalTimes && !options.Zone.HasSameRules(TimeZoneInfo.Utc)
             && header.Names[header.Time].Contains("utc", StringComparison.OrdinalIgnoreCase))
         {
@@ -54,12 +59,19 @@ internal sealed partial class SeriesTable
         }
     }
 
-    // False for a row that is no data: units below the header, a total, or a comment.
+    // False for a row that is unusable or is no data: units below the header, a total, or a comment.
     private bool TryTime(TableRow row, bool isFirst, out Timestamp time)
     {
-        if (row.Problem is not null)
+        time = default;
+        if (row.Problem == InputLines.TooLong)
         {
             throw new InputException(row.Line, row.Problem);
+        }
+
+        if (row.Problem is not null)
+        {
+            unusable.Add(row.Line, row.Problem);
+            return false;
         }
 
         var text = timeOf(row);
@@ -68,8 +80,9 @@ internal sealed partial class SeriesTable
             if (!options.HasColumnList && row.Fields.Length > header.Names.Count
                 && row.Fields.Skip(header.Names.Count).Any(field => !string.IsNullOrWhiteSpace(field)))
             {
-                throw new InputException(
+                unusable.Add(
                     row.Line, $"'{RawText.Excerpt(row.Text)}' has more fields than the header; quote a field that contains the separator");
+                return false;
             }
 
             // In some zones midnight is the hour that is skipped, and a bare date is still that day.
@@ -84,8 +97,9 @@ internal sealed partial class SeriesTable
             return false;
         }
 
-        throw new InputException(row.Line, text.Length == 0 ? $"'{RawText.Excerpt(row.Text)}' has no timestamp"
+        unusable.Add(row.Line, text.Length == 0 ? $"'{RawText.Excerpt(row.Text)}' has no timestamp"
             : $"'{RawText.Excerpt(text)}' is not a timestamp like the others, or like 2026-03-01T10:05:00Z");
+        return false;
     }
 
     private ParsedNumber Number(TableRow row, int column)
@@ -96,10 +110,15 @@ internal sealed partial class SeriesTable
             return number;
         }
 
-        return NumberText.IsMissing(text) ? new ParsedNumber(double.NaN) : throw new InputException(
-            row.Line,
-            $"'{RawText.Excerpt(text)}' is not a number like 12.5; "
-            + $"export values without units, or use --columns if '{RawText.Excerpt(header.Names[column])}' is not a column of values");
+        if (!NumberText.IsMissing(text))
+        {
+            unusable.Add(
+                row.Line,
+                $"'{RawText.Excerpt(text)}' is not a number like 12.5; "
+                + $"export values without units, or use --columns if '{RawText.Excerpt(header.Names[column])}' is not a column of values");
+        }
+
+        return new ParsedNumber(double.NaN);
     }
 
     [GeneratedRegex(@"^(#|((grand |sub)?totals?|sum|summe|average|mean|min|max|count)\b)", RegexOptions.IgnoreCase)]

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Contracts.Fleet;
 
 /// <summary>The kind of cluster, and how its nodes are reached.</summary>
@@ -21,25 +23,31 @@ internal sealed class FleetOptions
     /// <summary>File with the cluster key. If it is empty, cluster.key in the data folder is used.</summary>
     public string ClusterKeyFile { get; set; } = "";
 
-    /// <summary>Interval between polls of the nodes, in real time, 100..60000.</summary>
+    /// <summary>Interval between polls of the nodes, in real time.</summary>
+    [Range(100, 60_000)]
     public int PollMs { get; set; } = 1000;
 
     /// <summary>PEM file with the CA of the nodes' certificates. Turns on TLS to their admin ports.</summary>
     public string NodeCa { get; set; } = "";
 
-    /// <summary>Timeout of a request to one node, 100..60000.</summary>
+    /// <summary>Timeout of a request to one node.</summary>
+    [Range(100, 60_000)]
     public int TimeoutMs { get; set; } = 2000;
 
-    /// <summary>How long a change is retried across the nodes, 1000..120000.</summary>
+    /// <summary>How long a change is retried across the nodes.</summary>
+    [Range(1000, 120_000)]
     public int ChangeMs { get; set; } = 10_000;
 
-    /// <summary>Delay before a change is retried, 10..5000.</summary>
+    /// <summary>Delay before a change is retried.</summary>
+    [Range(10, 5000)]
     public int RetryMs { get; set; } = 200;
 
-    /// <summary>Largest response that is read from a node, 64 KiB..256 MiB.</summary>
+    /// <summary>Largest response that is read from a node.</summary>
+    [Range(1 << 16, 1 << 28)]
     public int MaxAnswerBytes { get; set; } = 32 << 20;
 
-    /// <summary>A node that was last seen within this many real seconds counts as up, 1..600.</summary>
+    /// <summary>A node that was last seen within this many real seconds counts as up.</summary>
+    [Range(1.0, 600)]
     public double AliveSeconds { get; set; } = 5;
 
     /// <summary>The seeds, one by one.</summary>
@@ -56,36 +64,6 @@ internal sealed class FleetOptions
         foreach (var seed in Seeds.Where(s => !Uri.TryCreate($"http://{s}", UriKind.Absolute, out var uri) || uri.AbsolutePath != "/" || uri.IsDefaultPort))
         {
             yield return $"--seed-admin {seed} is not a host:port address.";
-        }
-
-        if (PollMs is < 100 or > 60_000)
-        {
-            yield return $"Fleet:PollMs {PollMs} is outside 100..60000.";
-        }
-
-        if (TimeoutMs is < 100 or > 60_000)
-        {
-            yield return $"Fleet:TimeoutMs {TimeoutMs} is outside 100..60000.";
-        }
-
-        if (ChangeMs is < 1000 or > 120_000)
-        {
-            yield return $"Fleet:ChangeMs {ChangeMs} is outside 1000..120000.";
-        }
-
-        if (RetryMs is < 10 or > 5000)
-        {
-            yield return $"Fleet:RetryMs {RetryMs} is outside 10..5000.";
-        }
-
-        if (MaxAnswerBytes is < 1 << 16 or > 1 << 28)
-        {
-            yield return $"Fleet:MaxAnswerBytes {MaxAnswerBytes} is outside 65536..268435456.";
-        }
-
-        if (AliveSeconds is not (>= 1 and <= 600))
-        {
-            yield return $"Fleet:AliveSeconds {AliveSeconds} is outside 1..600.";
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed record ConditionScope(ServerKinds Engines, string WhyNot)
         Start = NotNodes("A node is `server-down` until it has loaded"),
         Scripts = NotNodes("A node ends a script that runs too long"),
         Jobs = NotNodes("Nodes verify a copy before the cut-over, and abort a failing migration"),
-        Placement = NotNodes("Nodes spread replicas over `--zone` themselves; their hosts are not checked"),
+        Placement = NotNodes("Nodes spread replicas over zones, or else hosts, themselves"),
         Quota = NotNodes("A node reads its quota from its cgroup"),
         Polls = NotNodes("Nodes send their own reports");
 

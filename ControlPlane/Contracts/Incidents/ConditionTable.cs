@@ -10,7 +10,9 @@ internal static class ConditionTable
     private static readonly List<ConditionRule> Rows = [];
 
     public static readonly ConditionRule DataLost = Row("data-lost", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 0, "a primary restarts empty, or a shard loses a fifth of its keys in a restart, a failover or a flush",
+        holdSeconds: 0,
+        "a primary restarts empty, a shard loses a fifth of its keys in a restart, a failover or a flush, or a node returns with "
+            + "acknowledged writes that the others lack",
         "Restore or refill the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
 
     public static readonly ConditionRule MoveHarm = Row("move-harm", CauseGroup.Other, ClientHarm.None,
@@ -195,8 +197,9 @@ internal static class ConditionTable
         holdSeconds: 0, "rebalancing was paused automatically", "Remove the cause, then resume.", scope: ConditionScope.Jobs);
 
     public static readonly ConditionRule MovesHindered = Row("moves-hindered", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 240, "a slot stays open, a migration's fork is stuck, or a primary's setup endangers moves", "Run the doctor.",
-        scope: ConditionScope.Jobs);
+        holdSeconds: 240,
+        "a slot stays open, a migration's fork is stuck, a primary's setup endangers moves, or the journal cannot be written",
+        "Run the doctor.", scope: ConditionScope.Jobs);
 
     public static readonly ConditionRule Scaling = Row("scaling", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 60, "a resize failed or is on hold, or the load is far below its history", "Read the Capacity page.", clearMinutes: 5);
@@ -206,9 +209,13 @@ internal static class ConditionTable
         "a primary has no replica that may take over, although most have one; or fewer than three primaries could elect it",
         "Add a replica, or a primary.", scope: ConditionScope.Roles);
 
+    public static readonly ConditionRule ReplicaTooSmall = Row("replica-too-small", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 120, "a replica has reached its `maxmemory`, and has a lower one than its primary or needs a tenth more memory",
+        "Raise the replica's maxmemory.", scope: ConditionScope.Roles);
+
     public static readonly ConditionRule SharedMajority = Row("shared-majority", CauseGroup.Other, ClientHarm.Risk,
-        holdSeconds: 900, "one of three or more hosts or zones holds a majority of the primaries", "Fail over to a replica elsewhere.",
-        scope: ConditionScope.Placement);
+        holdSeconds: 900, "a host or zone holds half of the primaries or more, and another placement avoids that",
+        "Fail over to a replica elsewhere.", scope: ConditionScope.Placement);
 
     public static readonly ConditionRule SharedCopies = Row("shared-copies", CauseGroup.Other, ClientHarm.Risk,
         holdSeconds: 900, "one of two or more hosts or zones holds all copies of a shard", "Swap two replicas, or add one elsewhere.",
@@ -239,6 +246,10 @@ internal static class ConditionTable
 
     public static readonly ConditionRule RunningLate = Row("running-late", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 900, "the control plane is short of CPU, and misses replies", "Give it more CPU.");
+
+    public static readonly ConditionRule TooFewDomains = Row("too-few-domains", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 900, "one of two hosts or zones, or of three with four primaries, holds half of the primaries or more",
+        "Add a host or a zone.", consequence: Consequence.Notice, scope: ConditionScope.Placement);
 
     public static readonly ConditionRule CpuUnknown = Row("cpu-unknown", CauseGroup.Other, ClientHarm.None,
         holdSeconds: 60, "a server's `INFO` has no CPU time", "Watch its CPU with the provider's tools.", consequence: Consequence.Notice,

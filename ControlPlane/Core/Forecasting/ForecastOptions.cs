@@ -1,9 +1,12 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
 /// <summary>The forecaster. Durations are model time.</summary>
 internal sealed class ForecastOptions
 {
-    /// <summary>History that is used for training, 1..28.</summary>
+    /// <summary>History that is used for training.</summary>
+    [Range(1, 28)]
     public int HistoryDays { get; init; } = 28;
 
     /// <summary>IANA time zone of the daily and weekly patterns, and of proposed events.</summary>
@@ -24,11 +27,6 @@ internal sealed class ForecastOptions
     public IReadOnlyList<string> Problems()
     {
         var problems = new List<string>();
-        if (HistoryDays is < 1 or > 28)
-        {
-            problems.Add($"Forecasting:HistoryDays is {HistoryDays}; it must be 1..28.");
-        }
-
         if (!TimeZones.TryFind(TimeZone, out _))
         {
             problems.Add($"Forecasting:TimeZone \"{TimeZone}\" {TimeZones.NotFound}");

@@ -42,20 +42,21 @@ internal static class JobPace
     private static (long Bytes, double StallMs) TakeJob(
         Queue<Move> queue, MigrationLimits limits, IReadOnlyDictionary<SegmentId, MoveStall> stalls)
     {
-        var (bytes, forkMs, deleteMs) = (0L, 0.0, 0.0);
+        var bytes = 0L;
+        MoveStall? total = null;
         for (var count = 0; queue.TryPeek(out var move); count++)
         {
-            var stall = stalls.GetValueOrDefault(move.Segment);
+            var next = stalls.GetValueOrDefault(move.Segment) is { } stall ? total?.With(stall) ?? stall : total;
             var isFull = count >= limits.BatchSegments || bytes + move.Bytes > SecondsOfLimit * (double)limits.NodeBytesPerSecond
-                || deleteMs + stall?.DeleteMs > stall?.JobBudgetMs;
+                || next?.SizeMs > next?.JobBudgetMs;
             if (count > 0 && isFull)
             {
                 break;
             }
 
-            (bytes, forkMs, deleteMs) = (bytes + queue.Dequeue().Bytes, stall?.ForkMs ?? forkMs, deleteMs + (stall?.DeleteMs ?? 0));
+            (bytes, total) = (bytes + queue.Dequeue().Bytes, next);
         }
 
-        return (bytes, forkMs + deleteMs);
+        return (bytes, total?.TotalMs ?? 0);
     }
 }

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Platform.Data;
+
 namespace ShardConsole.ControlPlane.Dashboard.Dialogs;
 
 /// <summary>
@@ -28,7 +30,7 @@ internal sealed class Deed
 #pragma warning disable CA1031 // A dialog says whatever went wrong and keeps what was typed, instead of ending the circuit.
         catch (Exception e)
         {
-            Failure = e.Message;
+            Failure = StorageFault.Explain(e) ?? e.Message;
         }
 #pragma warning restore CA1031
 

@@ -30,7 +30,6 @@ internal static class ClusterWords
 
     public static string Contact(ClusterEntry entry) => entry.Url is null ? "This console" : entry.Contact switch
     {
-        PeerContact.Older => "Older version",
         PeerContact.Denied => "Key rejected",
         var other => other.ToString(),
     };

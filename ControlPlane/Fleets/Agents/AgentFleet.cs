@@ -127,7 +127,7 @@ internal sealed partial class AgentFleet(
         var answers = new List<FleetAnswer>();
         foreach (var batch in moves.Chunk(StartMigrations.Most))
         {
-            // One by one where the leader is another, does not answer, or is of a version that takes no batches: what has begun already is answered as before.
+            // One by one where the leader is another or does not answer: what has begun already is answered as before.
             if (batch.Length > 1 && Addresses().FirstOrDefault() is { } leader
                 && await client.PostAsync<StartMigrations, StartedMigrations>(leader, AdminRoutes.StartMigrations, new StartMigrations([.. batch]), cancellation) is { Answers: { IsDefault: false } together }
                 && together.Length == batch.Length)

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Mvc;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -36,9 +35,8 @@ internal sealed class AgentSnapshots(IFleet fleet, AgentClient client) : IShardS
 
             using (response)
             {
-                throw new BackupException(response.StatusCode == HttpStatusCode.NotFound
-                    ? $"Node {node.Name} runs a version without backups. Upgrade it."
-                    : $"Node {node.Name} refused: {(await response.Content.ReadFromJsonAsync<ProblemDetails>(limit.Token))?.Detail}");
+                var problem = await response.Content.ReadFromJsonAsync<ProblemDetails>(limit.Token);
+                throw new BackupException($"Node {node.Name} refused: {problem?.Detail}");
             }
         }
         catch (Exception e) when (e is HttpRequestException or IOException or JsonException or OperationCanceledException)

@@ -86,7 +86,7 @@ internal static class FleetSnapshot
             own?.Status.Replicas ?? [], trips, own?.At)
         {
             Problems = own?.Status.Problems ?? [],
-            OwnComfortPercent = own is null ? 0 : own.Status.OwnComfortPercent ?? TargetLimits.DefaultComfortPercent,
+            OwnComfortPercent = own?.Status.OwnComfortPercent ?? 0,
             Evicts = own?.Status.Evicts ?? false,
             Opinions = [.. Answering(heard, now, aliveFor).SelectMany(h => h.Value.Gossip.Where(g => g.Node == member.Id).Select(g => new MemberOpinion(h.Key, HealthOf(g.State), g.Incarnation)))],
         };

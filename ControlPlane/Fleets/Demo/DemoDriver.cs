@@ -124,6 +124,7 @@ internal sealed partial class DemoDriver(
             }
 
             var configuration = new ConfigurationOptions { AbortOnConnectFail = true, ClientName = "shardconsole-demo", AsyncTimeout = 5000, ConnectTimeout = 2000 };
+            configuration.Password = options.Password;
             foreach (var node in state.Nodes)
             {
                 configuration.EndPoints.Add(node.Member.Addresses.Host, node.Member.Addresses.ClientPort);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
@@ -12,7 +13,8 @@ internal sealed class LocalClusterOptions
     /// <summary>Most node processes, those that joined later included.</summary>
     public const int MaxNodes = 15;
 
-    /// <summary>Nodes that bootstrap the cluster, 0..15. Use 0 for a remote cluster.</summary>
+    /// <summary>Nodes that bootstrap the cluster. Use 0 for a remote cluster.</summary>
+    [Range(0, MaxNodes)]
     public int Nodes { get; set; } = 3;
 
     /// <summary>
@@ -27,25 +29,31 @@ internal sealed class LocalClusterOptions
     /// <summary>Replicas per shard at bootstrap. If unset, 3 or the number of nodes, whichever is less.</summary>
     public int? ReplicationFactor { get; set; }
 
-    /// <summary>Shards per node at bootstrap, 1..64.</summary>
+    /// <summary>Shards per node at bootstrap.</summary>
+    [Range(1, 64)]
     public int ShardsPerNode { get; set; } = 4;
 
     /// <summary>CPU capacity of each node. The default is lower where the nodes together would exceed the machine or its cgroup.</summary>
+    [Range(10, 1_000_000)]
     public int NodeCpuMillicores { get; set; } = 500;
 
     /// <summary>Memory capacity of each node. 0 divides the memory of the machine or its cgroup among the nodes.</summary>
+    [Range(0, double.PositiveInfinity)]
     public long NodeMemoryBytes { get; set; }
 
     /// <summary>Each node's memory limit for keys and values. 0 is no limit.</summary>
+    [Range(0, double.PositiveInfinity)]
     public long NodeMaxMemoryBytes { get; set; }
 
     /// <summary>Which keys a node evicts at that limit, by Redis's name for the policy.</summary>
     public string NodeMaxMemoryPolicy { get; set; } = "noeviction";
 
     /// <summary>Disk I/O capacity of each node. 0 measures it.</summary>
+    [Range(0, double.PositiveInfinity)]
     public long NodeDiskBytesPerSecond { get; set; }
 
     /// <summary>Network capacity of each node. 0 leaves the network out of planning.</summary>
+    [Range(0, double.PositiveInfinity)]
     public long NodeNetworkBytesPerSecond { get; set; }
 
     /// <summary>Path of the node program. If it is empty, the bundled one is used.</summary>
@@ -60,7 +68,11 @@ internal sealed class LocalClusterOptions
     /// <summary>Segments at bootstrap; null leaves it to the nodes. Set by the demo.</summary>
     internal int? Segments { get; set; }
 
-    /// <summary>Time that a node gets to stop before it is killed, 1..120.</summary>
+    /// <summary>The control plane's --insecure, which its nodes get too.</summary>
+    internal string Insecure { get; set; } = "";
+
+    /// <summary>Time that a node gets to stop before it is killed.</summary>
+    [Range(1, 120)]
     public int StopSeconds { get; set; } = 15;
 
     /// <summary>Delay before a node that exited is restarted. It doubles, up to sixteen times this value.</summary>
@@ -76,19 +88,9 @@ internal sealed class LocalClusterOptions
     /// <summary>All that is wrong with these options, one sentence each; empty when they can be used.</summary>
     public IEnumerable<string> Problems()
     {
-        if (Nodes is < 0 or > MaxNodes)
-        {
-            yield return $"--local-nodes {Nodes} is outside 0..{MaxNodes}.";
-        }
-
         if (BasePort != 0 && BasePort is < 1024 or > 65000)
         {
             yield return $"--base-port {BasePort} is outside 1024..65000; 0 picks free ports.";
-        }
-
-        if (ShardsPerNode is < 1 or > 64)
-        {
-            yield return $"LocalCluster:ShardsPerNode {ShardsPerNode} is outside 1..64.";
         }
 
         if (ReplicationFactor is { } factor && Nodes > 0 && (factor < 1 || factor > Nodes))
@@ -96,31 +98,9 @@ internal sealed class LocalClusterOptions
             yield return $"--replication-factor {factor} is outside 1..{Nodes}, the number of local nodes.";
         }
 
-        if (NodeCpuMillicores is < 10 or > 1_000_000)
-        {
-            yield return $"LocalCluster:NodeCpuMillicores {NodeCpuMillicores} is outside 10..1000000.";
-        }
-
-        (string Name, long Value)[] capacities =
-        [
-            ("--node-memory (LocalCluster:NodeMemoryBytes)", NodeMemoryBytes),
-            ("--max-memory-bytes (LocalCluster:NodeMaxMemoryBytes)", NodeMaxMemoryBytes),
-            ("--node-disk (LocalCluster:NodeDiskBytesPerSecond)", NodeDiskBytesPerSecond),
-            ("--node-network (LocalCluster:NodeNetworkBytesPerSecond)", NodeNetworkBytesPerSecond),
-        ];
-        foreach (var (name, value) in capacities.Where(c => c.Value < 0))
-        {
-            yield return $"{name} is {value}; it must be positive, or 0 for the default.";
-        }
-
         foreach (var problem in EvictionPolicy.Problems("--max-memory-policy", NodeMaxMemoryPolicy))
         {
             yield return problem;
-        }
-
-        if (StopSeconds is < 1 or > 120)
-        {
-            yield return $"LocalCluster:StopSeconds {StopSeconds} is outside 1..120.";
         }
     }
 }

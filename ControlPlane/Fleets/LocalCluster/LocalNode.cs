@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using ShardConsole.Shared.Security;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
@@ -50,6 +51,11 @@ internal sealed record LocalNode(int Number, int ClientPort, int PeerPort, int G
         if (options.ControlPlaneCertificate.Length > 0)
         {
             arguments.AddRange(["--control-plane-certificate", options.ControlPlaneCertificate]);
+        }
+
+        if (options.Insecure.Length > 0)
+        {
+            arguments.AddRange([Insecure.Flag, options.Insecure]);
         }
 
         if (options.NodeMaxMemoryBytes > 0)

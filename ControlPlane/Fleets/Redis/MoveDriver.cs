@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Election;
@@ -14,9 +15,10 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
 internal sealed class MoveDriver(
     RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, Prober prober, KeySampler keys, RedisOptions options,
-    PlanGates gates, TimeProvider time, LeaseTerm? term = null)
+    RedisAccess access, PlanGates gates, TimeProvider time, LeaseTerm? term = null)
 {
     private readonly MoveMeter meter = new(client, time);
+    private readonly Dictionary<SlotSet, Task<JobOutcome>> runs = [];
 
     /// <summary>The servers know no fencing token, so this is checked immediately before each command that changes them.</summary>
     private bool MayAct => term is not { IsHeld: false };
@@ -29,6 +31,7 @@ internal sealed class MoveDriver(
             return false;
         }
 
+        await StoreOutcomesAsync();
         await FollowAsync(view);
         var measured = await meter.TakeAsync();
         var gate = await GateAsync(gates, fleet.Ledger!, cancellation);
@@ -44,8 +47,19 @@ internal sealed class MoveDriver(
             return (next.Ledger, next);
         });
         prober.Watch(schedule.Ledger.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }), cancellation);
-        await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
+        foreach (var job in schedule.Start)
+        {
+            Start(view, job, cancellation);
+        }
+
         return await meter.StartAsync(schedule.Measure, cancellation);
+    }
+
+    /// <summary>Waits until no job's writes are held, and stores what is known of the jobs. Call it after the last turn.</summary>
+    public async Task FinishAsync()
+    {
+        await Task.WhenAll(runs.Values);
+        await (MayAct ? StoreOutcomesAsync() : Task.CompletedTask);
     }
 
     /// <inheritdoc cref="JobScheduler.WhyHeld"/>
@@ -66,8 +80,10 @@ internal sealed class MoveDriver(
             .ToDictionary();
         var cancels = await fleet.UpdateAsync((ledger, _) =>
         {
-            var steps = ledger.Jobs.Select(job =>
-                new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, counts[job[0].Job!.Slots]).Run()).ToList();
+            var steps = ledger.Jobs.Select(job => new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, counts[job[0].Job!.Slots])
+            {
+                IsTracked = runs.ContainsKey(job[0].Job!.Slots),
+            }.Run()).ToList();
             var next = steps.Aggregate(ledger, (reviewed, step) => StallRules.Review(reviewed, [.. step.Moves], view, prober.SilenceMs));
             return (next, steps.Select(s => s.Cancel).OfType<JobCancel>().ToList());
         });
@@ -76,17 +92,24 @@ internal sealed class MoveDriver(
 
     private async Task<JobCounts> CountAsync(ClusterView view, SlotMove move)
     {
-        var counts = new JobCounts(null, null);
+        var (job, counts) = (move.Job!, new JobCounts(null, null));
         try
         {
-            async Task<long?> OnAsync(ShardId shard, Func<ServerConnection, SlotSet, Task<long>> count) =>
-                view.Find(shard) is { } found ? await count(client.To(found.Primary), move.Job!.Slots) : null;
+            if (view.Find(move.To) is not { } target)
+            {
+                return counts;
+            }
 
             // Only the owner can count other databases. The source's database 0 stands for all: Valkey empties them in one step.
-            var isHandedOver = view.Owns(move.To, move.Job!.Slots);
-            var countsAll = isHandedOver && move.Job.SpansDatabases;
-            counts = counts with { Target = await OnAsync(move.To, countsAll ? SlotKeys.CountInAllDatabasesAsync : SlotKeys.CountAsync) };
-            return isHandedOver ? counts with { Source = await OnAsync(move.From, SlotKeys.CountAsync) } : counts;
+            if (!view.Owns(move.To, job.Slots))
+            {
+                return counts with { Target = await SlotKeys.CountAsync(client.To(target.Primary), job.Slots) };
+            }
+
+            var spansDatabases = job.Report?.Source?.SpansDatabases ?? job.SpansDatabases;
+            counts = counts with { Sample = await new JobReader(client.To(target.Primary), job).CountOnTargetAsync(spansDatabases) };
+            return view.Find(move.From) is { } source
+                ? counts with { Source = await SlotKeys.CountAsync(client.To(source.Primary), job.Slots) } : counts;
         }
         catch (ServerException e)
         {
@@ -94,30 +117,26 @@ internal sealed class MoveDriver(
         }
     }
 
-    private async Task StartAsync(ClusterView view, SlotJob job)
+    private void Start(ClusterView view, SlotJob job, CancellationToken stopping)
     {
-        var isExport = job.Dialect == MigrationDialect.Export;
-        var server = view.Servers.First(s => s.Id == (isExport ? job.Source : job.Target));
-        var ranges = job.Slots.Ranges.SelectMany(range => new object[] { range.First, range.Last });
-        if (!MayAct)
-        {
-            // The journal has the job. The lease holder finds it on no server, and queues its moves again.
-            return;
-        }
+        var (source, target) = (view.Servers.First(s => s.Id == job.Source), view.Servers.First(s => s.Id == job.Target));
+        var runner = new JobRunner(job, new(source, client.To(source)), new(target, client.To(target)), access, () => MayAct, time);
+        runs[job.Slots] = Task.Run(() => runner.RunAsync(stopping), CancellationToken.None);
+    }
 
-        try
+    // An outcome stays here until it is committed, so a database that is down loses none.
+    private async Task StoreOutcomesAsync()
+    {
+        foreach (var (slots, run) in runs.Where(run => run.Value.IsCompleted).ToList())
         {
-            await client.To(server).AskAsync(
-                "CLUSTER", isExport ? ["MIGRATESLOTS", "SLOTSRANGE", .. ranges, "NODE", job.Target] : ["MIGRATION", "IMPORT", .. ranges]);
-        }
-        catch (ServerException e) when (e.Fault != ServerFault.Unreachable)
-        {
-            var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-            await ChangeJobAsync(job.Slots, moves => JobFollower.Failed(moves, MoveMeter.ObstacleOf(server, e), now));
-        }
-        catch (ServerException)
-        {
-            // Without a reply the job may have started. The next polls tell.
+            if (run.IsFaulted)
+            {
+                runs.Remove(slots);
+            }
+
+            var outcome = await run;
+            await ChangeJobAsync(slots, moves => outcome.ApplyTo([.. moves], time.GetUtcNow().ToUnixTimeMilliseconds()));
+            runs.Remove(slots);
         }
     }
 
@@ -133,13 +152,13 @@ internal sealed class MoveDriver(
 
             if (cancel.Dialect == MigrationDialect.Import)
             {
-                await server.AskAsync("CLUSTER", "MIGRATION", "CANCEL", "ID", cancel.Job.Id);
+                await server.AskAsync("CLUSTER", cancel.Job.CancelArguments(cancel.Dialect));
             }
             else if ((await SetupProbe.JobsAsync(server, cancel.Dialect)).Jobs.Where(j => j is { IsLive: true, IsImport: false }).ToList()
-                is [var only] && only.Id == cancel.Job.Id && MayAct)
+                is [var only] && only.Id == cancel.Job.Id && !only.HasGrantedHandover && MayAct)
             {
                 // This cancels all jobs of the source, and another tool may have started one since the poll.
-                await server.AskAsync("CLUSTER", "CANCELSLOTMIGRATIONS");
+                await server.AskAsync("CLUSTER", only.CancelArguments(cancel.Dialect));
             }
         }
         catch (ServerException e)

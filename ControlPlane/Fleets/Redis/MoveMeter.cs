@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
@@ -48,6 +50,18 @@ internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
             .SelectMany(result => result.Sizes).DistinctBy(size => size.Item1).ToDictionary();
     }
 
+    private static async Task<MoveSize> WeighAsync(
+        ServerConnection source, NodeSnapshot polled, SlotSet slots, CancellationToken cancellation)
+    {
+        var mayBeTracked = polled.Setup.Stats is SlotStats.Enabled or SlotStats.Disabled && TrackedMemory.CoversAllKeys(polled.Info);
+        if (mayBeTracked && await SlotKeys.TrackedSizeAsync(source, slots) is { } tracked)
+        {
+            return tracked;
+        }
+
+        return await new SlotWeigher(source, cancellation).WeighAsync(slots);
+    }
+
     private async Task<(List<(ulong, MoveSize)>, long)> MeasureAsync(Measurement measurement, CancellationToken cancellation)
     {
         var (measured, began) = (new List<(ulong, MoveSize)>(), time.GetTimestamp());
@@ -57,7 +71,7 @@ internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
             Task<long> CountAsync(SlotSet slots) => measurement.Source.Now!.Info.HasOtherDatabases
                 ? SlotKeys.CountInAllDatabasesAsync(source, slots) : SlotKeys.CountAsync(source, slots);
             async Task<(ulong, MoveSize)> SizeAsync(SlotMove move) => (move.Id, measurement.Weigh
-                ? await new SlotWeigher(source, cancellation).WeighAsync(move.Slots)
+                ? await WeighAsync(source, measurement.Source.Now!, move.Slots, cancellation)
                 : new MoveSize(await CountAsync(move.Slots), null));
             var batches = measurement.Moves.Chunk(measurement.Weigh ? 1 : CountedAtOnce);
             foreach (var batch in batches.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
@@ -70,6 +84,7 @@ internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
             measured = [.. measurement.Moves.Select(m => (m.Id, new MoveSize(0, null, ObstacleOf(measurement.Source, e))))];
         }
 
-        return (measured, time.GetTimestamp());
+        var before = KeyActivity.Of(measurement.Source.Now!.Info);
+        return (measured.ConvertAll(size => (size.Item1, size.Item2 with { Before = before })), time.GetTimestamp());
     }
 }

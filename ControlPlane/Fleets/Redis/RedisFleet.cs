@@ -5,7 +5,9 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Members;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -17,7 +19,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// </summary>
 internal sealed class RedisFleet(
     RedisOptions options, RedisAccess access, RedisJournal journal, MonitorWindow monitor, Func<SettingsValues> settings, PodLimits pods,
-    TimeProvider time)
+    DrainGuard drainGuard, TimeProvider time)
     : IFleet, IMemberControl, IDiagnosis, IMoveSafety, IRequestMonitor, IDisposable
 {
     private const int MostOverrides = 32;
@@ -26,6 +28,8 @@ internal sealed class RedisFleet(
     private readonly NodeCapacity capacity = new(options.NodeCpuMillicores, 0, 0, options.NetworkBytesPerSecond);
     private volatile Known? known;
     private volatile FleetState state = FleetState.Unknown;
+
+    // The ledger in the journal. It is behind the known one while the journal cannot be written.
     private Ledger? stored;
 
     /// <inheritdoc/>
@@ -47,7 +51,7 @@ internal sealed class RedisFleet(
 
     public MovePolicy Policy { get; } = options.PolicyFor(access.User);
 
-    /// <summary>The committed ledger; null until a cluster is adopted.</summary>
+    /// <summary>The current ledger; null until a cluster is adopted. Each of its jobs was in the journal before it started.</summary>
     public Ledger? Ledger => known?.Ledger ?? stored;
 
     /// <summary>Reads the journal. Call once, before anything else.</summary>
@@ -62,7 +66,7 @@ internal sealed class RedisFleet(
             Stated(topology).Without([.. ledger.Record.InTransit, .. ledger.Record.Removed]), ledger.Record, ledger.Layout, at);
         var next = ledger with { Record = record, Layout = view.Layout };
         next = record.Epoch != ledger.Record.Epoch && options.AllowMoves ? UndoneMoves.Check(next, view) : next;
-        await CommitAsync(new Known(view, next, known?.Readings ?? LoadReadings.None));
+        await CommitAsync(new Known(view, next, known?.Readings ?? LoadReadings.None), Durability.WhenPossible);
         return view;
     });
 
@@ -76,24 +80,22 @@ internal sealed class RedisFleet(
         {
             ledger = ledger with { Layout = layout, Record = ledger.Record with { Epoch = ledger.Record.Epoch + 1 } };
             view = view with { Layout = layout, Map = view.Map with { Epoch = ledger.Record.Epoch } };
-            await CommitAsync(new Known(view, ledger, readings));
+            await CommitAsync(new Known(view, ledger, readings), Durability.WhenPossible);
         }
 
         return view;
     });
 
-    /// <summary>Applies a rule to the ledger and commits the result before returning. Requires an earlier poll.</summary>
-    public Task<T> UpdateAsync<T>(Func<Ledger, ClusterView, (Ledger Ledger, T Result)> rule) => LockedAsync(async () =>
-    {
-        var (ledger, result) = rule(known!.Ledger, known.View);
-        await CommitAsync(known with { Ledger = ledger.Trimmed() });
-        return result;
-    });
+    /// <summary>
+    /// Applies a rule to the ledger. A result that starts a job is in the journal before this returns. Any other may be only in memory,
+    /// so that running jobs are still followed and cancelled. Requires an earlier poll.
+    /// </summary>
+    public Task<T> UpdateAsync<T>(Func<Ledger, ClusterView, (Ledger Ledger, T Result)> rule) => UpdateAsync(rule, Durability.WhenPossible);
 
     /// <summary>Commits a change of the record, and asks for a poll. Requires an earlier one.</summary>
     public async Task ChangeRecordAsync(Func<ClusterRecord, ClusterRecord> change)
     {
-        await UpdateAsync((ledger, _) => (ledger with { Record = change(ledger.Record) }, true));
+        await UpdateAsync((ledger, _) => (ledger with { Record = change(ledger.Record) }, true), Durability.Required);
         Requested?.Invoke();
     }
 
@@ -101,7 +103,7 @@ internal sealed class RedisFleet(
     {
         var (ledger, ceilings) = (known!.Ledger, FleetStates.Ceilings(known.View, known.Ledger.Record, readings, capacity.CpuMillicores));
         ledger = ceilings == ledger.Record.Ceilings ? ledger : ledger with { Record = ledger.Record with { Ceilings = ceilings } };
-        await CommitAsync(new Known(known.View, ledger, readings));
+        await CommitAsync(new Known(known.View, ledger, readings), Durability.WhenPossible);
         return true;
     });
 
@@ -132,16 +134,39 @@ internal sealed class RedisFleet(
 
     /// <inheritdoc/>
     public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) =>
-        SetAsync(record => record with { Halt = request.Halted ? new Halt(request.By, request.Reason, time.GetUtcNow()) : null });
+        request.Halted
+            ? SetAsync(record => record with { Halt = new Halt(request.By, request.Reason, time.GetUtcNow()) }, Durability.UnlessDiskFull)
+            : SetAsync(record => record with { Halt = null });
 
     /// <inheritdoc/>
     public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) =>
         SetAsync(record => record with { Limits = limits });
 
     /// <inheritdoc/>
-    public Task<FleetAnswer> ChangeMemberAsync(
-        NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) =>
-        RequestAsync(r => r, (ledger, view) => MoveRequests.ChangeMember(ledger, view, node, change));
+    public async Task<FleetAnswer> ChangeMemberAsync(
+        NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation)
+    {
+        if (change == MemberChange.Retire && known is { } now
+            && MoveRequests.ChangeMember(now.Ledger, now.View, node, change).Answer.Accepted)
+        {
+            var progress = await PrepareDrainAsync(now.View.Shards.First(shard => shard.Primary.NodeId == node).Servers, cancellation);
+            if (progress != Progress.Done)
+            {
+                var refusal = progress.State == ProgressState.Refused ? FleetRefusal.Replicas : FleetRefusal.Unavailable;
+                return FleetAnswer.Refuse(refusal, progress.Reason);
+            }
+        }
+
+        return await RequestAsync(r => r, (ledger, view) => MoveRequests.ChangeMember(ledger, view, node, change));
+    }
+
+    /// <summary>Done once the servers will stay in their shard when it loses its last slot. Requires an earlier poll.</summary>
+    public async Task<Progress> PrepareDrainAsync(IEnumerable<Server> servers, CancellationToken cancellation)
+    {
+        var (progress, changed) = await drainGuard.DisableAsync(servers, cancellation);
+        await UpdateAsync((ledger, _) => (ledger with { Record = ReplicaMigration.WithDisabled(ledger.Record, changed) }, true));
+        return progress;
+    }
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<NodeDiagnosis>> DiagnoseAsync(CancellationToken cancellation)
@@ -190,10 +215,18 @@ internal sealed class RedisFleet(
 
     private Topology Stated(Topology topology) => topology.With(settings().Servers, pods.Rules);
 
-    private Task<FleetAnswer> SetAsync(Func<ClusterRecord, ClusterRecord> change) =>
-        RequestAsync(r => r, (ledger, _) => (ledger with { Record = change(ledger.Record) }, FleetAnswer.Accept()));
+    private Task<FleetAnswer> SetAsync(Func<ClusterRecord, ClusterRecord> change, Durability durability = Durability.Required) =>
+        RequestAsync(r => r, (ledger, _) => (ledger with { Record = change(ledger.Record) }, FleetAnswer.Accept()), durability);
 
-    private async Task<T> RequestAsync<T>(Func<FleetAnswer, T> refuse, Func<Ledger, ClusterView, (Ledger, T)> rule)
+    private Task<T> UpdateAsync<T>(Func<Ledger, ClusterView, (Ledger, T)> rule, Durability durability) => LockedAsync(async () =>
+    {
+        var (ledger, result) = rule(known!.Ledger, known.View);
+        await CommitAsync(known with { Ledger = ledger.Trimmed() }, durability);
+        return result;
+    });
+
+    private async Task<T> RequestAsync<T>(
+        Func<FleetAnswer, T> refuse, Func<Ledger, ClusterView, (Ledger, T)> rule, Durability durability = Durability.Required)
     {
         if (known is null)
         {
@@ -202,13 +235,13 @@ internal sealed class RedisFleet(
 
         try
         {
-            var result = await UpdateAsync(rule);
+            var result = await UpdateAsync(rule, durability);
             Requested?.Invoke();
             return result;
         }
         catch (Exception e) when (e is DbException or DbUpdateException)
         {
-            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, $"The journal cannot be written: {e.GetBaseException().Message}"));
+            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, RedisJournal.Explain(e)));
         }
     }
 
@@ -225,12 +258,52 @@ internal sealed class RedisFleet(
         }
     }
 
-    private async Task CommitAsync(Known next)
+    private async Task CommitAsync(Known next, Durability durability)
     {
-        await journal.SaveAsync(Ledger, next.Ledger);
+        var unsaved = await SaveAsync(next.Ledger, durability);
         known = next;
-        state = FleetStates.Of(next.View, next.Ledger, next.Readings, capacity, settings().ComfortZone, Policy);
+        var shown = FleetStates.Of(next.View, next.Ledger, next.Readings, capacity, settings().ComfortZone, Policy);
+        state = unsaved is null ? shown : shown with { Alerts = [.. shown.Alerts, FleetAlerts.Unsaved(unsaved)] };
         Changed?.Invoke();
+    }
+
+    /// <summary>Returns why the ledger is only in memory; null if it is stored. Each later commit tries again.</summary>
+    private async Task<string?> SaveAsync(Ledger ledger, Durability durability)
+    {
+        try
+        {
+            await journal.SaveAsync(stored, ledger);
+            stored = ledger;
+            return null;
+        }
+        catch (Exception e) when (e is DbException or DbUpdateException && MayStayInMemory(ledger, durability, e))
+        {
+            return RedisJournal.Explain(e);
+        }
+    }
+
+    private bool MayStayInMemory(Ledger next, Durability durability, Exception failure)
+    {
+        // The first ledger has the cluster's id, to which the data folder is then bound.
+        if (Ledger is not { } before || durability == Durability.Required)
+        {
+            return false;
+        }
+
+        bool Starts(SlotMove move) =>
+            move.IsRunning && (before.Moves.GetValueOrDefault(move.Id) is not { IsRunning: true } old || old.Attempt != move.Attempt);
+        return !next.Open.Any(Starts) && (durability == Durability.WhenPossible || StorageFault.Is(failure));
+    }
+
+    private enum Durability
+    {
+        Required,
+
+        /// <summary>For a pause. After any other failure, a standby might take over without it.</summary>
+        UnlessDiskFull,
+
+        /// <summary>For what the cluster shows again after a restart.</summary>
+        WhenPossible,
     }
 
     private sealed record Known(ClusterView View, Ledger Ledger, LoadReadings Readings);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Threading.Channels;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Members;
@@ -17,7 +18,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>The one loop that talks to the cluster: it polls, reports the load and runs the moves.</summary>
 internal sealed partial class RedisFleetDriver(
-    RedisFleet fleet, ClusterClient client, LoadPoller load, ClientPoller clients, MoveDriver moves, Prober prober,
+    RedisFleet fleet, ClusterClient client, LoadPoller load, ClientPoller clients, MoveDriver moves, Prober prober, DrainGuard drainGuard,
     Punctuality punctuality, RedisOptions options, DataFolder folder, TimeProvider time, ILogger<RedisFleetDriver> log)
     : BackgroundService
 {
@@ -44,6 +45,20 @@ internal sealed partial class RedisFleetDriver(
         await client.CheckSeedsAsync(fleet.Ledger?.Record.Nodes ?? [], folder.Path, cancellationToken);
         fleet.Requested += () => requests.Writer.TryWrite(true);
         await base.StartAsync(cancellationToken);
+    }
+
+    /// <summary>A job whose source is held is seen through, since it must not outlast its hold.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        try
+        {
+            await moves.FinishAsync();
+        }
+        catch (Exception e) when (e is DbException or DbUpdateException)
+        {
+            NotStored(log, e.GetBaseException().Message);
+        }
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
@@ -110,6 +125,7 @@ internal sealed partial class RedisFleetDriver(
         }
 
         await ForgetAsync(topology);
+        await GuardDrainsAsync(view, stopping);
         prober.Follow(view);
         clients.Record(view);
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
@@ -139,6 +155,35 @@ internal sealed partial class RedisFleetDriver(
             }
         }
     }
+
+    // A server can restart or join a shard while it drains.
+    private async Task GuardDrainsAsync(ClusterView view, CancellationToken stopping)
+    {
+        if (!options.AllowMoves)
+        {
+            return;
+        }
+
+        var record = fleet.Ledger!.Record;
+        foreach (var server in ReplicaMigration.ToRestore(view, record))
+        {
+            if (await drainGuard.TryRestoreAsync(server, stopping))
+            {
+                await NoteAsync(r => r with { ReplicaMigrationDisabled = r.ReplicaMigrationDisabled.Remove(server.Id) });
+            }
+        }
+
+        var due = drainGuard.Unconfirmed(ReplicaMigration.ToDisable(view, record));
+        if (due.Count > 0 && record.Halt is null
+            && await fleet.PrepareDrainAsync(due, stopping) is { State: ProgressState.Refused } refused)
+        {
+            var halt = new Halt(SlotMove.System, refused.Reason, view.At) { IsAutomatic = true };
+            await NoteAsync(r => r with { Halt = halt });
+        }
+    }
+
+    private Task<bool> NoteAsync(Func<ClusterRecord, ClusterRecord> change) =>
+        fleet.UpdateAsync((ledger, _) => (ledger with { Record = change(ledger.Record) }, true));
 
     /// <summary>Null if no move needs a poll of its own: a freeze or a pause can last for hours.</summary>
     private TimeSpan? MovePace() => fleet.Ledger is not { } ledger ? null : ledger.Open

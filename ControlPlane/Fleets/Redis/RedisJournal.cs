@@ -79,5 +79,9 @@ internal sealed class RedisJournal(IDbContextFactory<ControlPlaneDb> databases)
         isInDoubt = false;
     }
 
+    /// <summary>Why a save failed, with the remedy where it is known.</summary>
+    public static string Explain(Exception failure) =>
+        StorageFault.Explain(failure) ?? $"The journal cannot be written: {failure.GetBaseException().Message}";
+
     private static T Read<T>(string json) => JsonSerializer.Deserialize<T>(json, Json) ?? throw new JsonException("A row is empty.");
 }

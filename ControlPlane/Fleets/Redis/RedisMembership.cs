@@ -18,8 +18,6 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Mode
     /// <summary>ShardConsole's own connections to a member: that of the fleet, and that of this class.</summary>
     private const int OwnConnections = 2;
 
-    private const string ReplicaMigration = "cluster-allow-replica-migration";
-
     /// <summary>A reset server answers CLUSTERDOWN, so it first has to have redirected no client for this long.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
@@ -94,8 +92,6 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Mode
         return await SendAsync(work.Commands, cluster) ?? work.Progress;
     }
 
-    // With replica migration, a primary that loses its last slot announces itself as a replica. A member that hears of that before it
-    // hears of the slots' new owner has slots without an owner, and answers CLUSTERDOWN.
     public async Task<Progress> PrepareDrainAsync(IReadOnlyList<NodeId> servers, CancellationToken cancellation)
     {
         if (await SurveyAsync(cancellation) is not { } cluster)
@@ -103,24 +99,7 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Mode
             return Progress.Waiting("The cluster does not respond.");
         }
 
-        foreach (var server in cluster.Servers.Where(server => server.Now is not null && servers.Contains(server.NodeId)))
-        {
-            try
-            {
-                var (setting, _) = await client!.To(server).AskAsync("CONFIG", "GET", ReplicaMigration).OrErrorAsync();
-                if (setting?.Texts().ContainsValue("no") != true)
-                {
-                    await client.To(server).AskAsync("CONFIG", "SET", ReplicaMigration, "no");
-                }
-            }
-            catch (ServerException e)
-            {
-                var reason = $"{server.Name} needs {ReplicaMigration} no before it is drained ({e.Message}). Set it, or allow CONFIG SET.";
-                return e.Fault == ServerFault.Unreachable ? Progress.Waiting(reason) : Progress.Refused(reason);
-            }
-        }
-
-        return Progress.Done;
+        return await fleet.PrepareDrainAsync(cluster.Servers.Where(server => servers.Contains(server.NodeId)), cancellation);
     }
 
     public async Task<Progress> RemoveAsync(

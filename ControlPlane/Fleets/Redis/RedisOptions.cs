@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
@@ -36,22 +37,27 @@ internal sealed class RedisOptions
     /// <summary>Let approved plans move slots. Without it, nothing on the cluster is changed.</summary>
     public bool AllowMoves { get; set; }
 
-    /// <summary>Move slots from Valkey servers with I/O threads, although such moves can fail.</summary>
+    /// <summary>Move slots from Valkey before 9.0.6 or 9.1.2 with I/O threads, although that can fail.</summary>
     public bool AllowIoThreads { get; set; }
 
-    /// <summary>The percentage of its maxmemory that one plan may make a full cache evict, 0..50.</summary>
+    /// <summary>The percentage of its maxmemory that one plan may make a full cache evict.</summary>
+    [Range(0.0, 50)]
     public double AllowEvictionPercent { get; set; }
 
-    /// <summary>Milliseconds between two polls of the load, 250..30000.</summary>
+    /// <summary>Milliseconds between two polls of the load.</summary>
+    [Range(250, 30_000)]
     public int PollMs { get; set; } = 5000;
 
-    /// <summary>The capacity of a server's main thread, 1..1000. Lower it for servers with a CPU limit.</summary>
+    /// <summary>The capacity of a server's main thread, which uses one core at most. Lower it for servers with a CPU limit.</summary>
+    [Range(1, 1000)]
     public int NodeCpuMillicores { get; set; } = 1000;
 
     /// <summary>The capacity of a server's network, in and out together; 0 is unlimited. The default is 10 Gbit/s.</summary>
+    [Range(0, double.PositiveInfinity)]
     public long NetworkBytesPerSecond { get; set; } = 1_250_000_000;
 
-    /// <summary>The limit for each step of a move: waiting for the checks, copying, and confirming. 1..86400.</summary>
+    /// <summary>The limit for each step of a move: waiting for the checks, copying, and confirming.</summary>
+    [Range(1, 86_400)]
     public int MoveDeadlineSeconds { get; set; } = 600;
 
     /// <summary>Follows Scaling:Allow, so that the doctor checks what scaling needs.</summary>
@@ -69,33 +75,4 @@ internal sealed class RedisOptions
             EvictionShare = AllowEvictionPercent / 100,
             HasOwner = HasOwner,
         };
-
-    /// <summary>Validates the numbers. Addresses and files are validated when they are read.</summary>
-    public IEnumerable<string> Problems()
-    {
-        if (PollMs is < 250 or > 30_000)
-        {
-            yield return $"Redis:PollMs {PollMs} is outside 250..30000.";
-        }
-
-        if (NodeCpuMillicores is < 1 or > 1000)
-        {
-            yield return $"--node-cpu {NodeCpuMillicores} is outside 1..1000: a Valkey or Redis server runs commands on one core.";
-        }
-
-        if (AllowEvictionPercent is not (>= 0 and <= 50))
-        {
-            yield return $"--allow-eviction {AllowEvictionPercent} is outside 0..50. Give a percentage of a server's maxmemory.";
-        }
-
-        if (NetworkBytesPerSecond < 0)
-        {
-            yield return $"Redis:NetworkBytesPerSecond {NetworkBytesPerSecond} is negative. Use 0 for no limit.";
-        }
-
-        if (MoveDeadlineSeconds is < 1 or > 86_400)
-        {
-            yield return $"Redis:MoveDeadlineSeconds {MoveDeadlineSeconds} is outside 1..86400.";
-        }
-    }
 }

@@ -18,6 +18,7 @@ internal static class RedisRegistration
         .AddSingleton<HotKeyTracker>().AddSingleton<ClientListReader>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
         .AddSingleton<HotKeyFinder>().AddSingleton<ClientPoller>().AddSingleton<SlowLogReader>().AddSingleton<PodLimits>()
         .AddSingleton(_ => new Punctuality(TimeProvider.System)).AddSingleton<Prober>()
+        .AddSingleton<IServerConfig, ServerConfig>().AddSingleton<DrainGuard>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())
         .AddSingleton<IMembership, RedisMembership>().AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>()
         .AddHostedService(provider => provider.GetRequiredService<Prober>()).AddHostedService<MonitorSchedule>();

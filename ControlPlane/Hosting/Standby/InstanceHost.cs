@@ -19,13 +19,12 @@ internal static partial class InstanceHost
     /// <exception cref="StartupException">It cannot start, or cannot run the application once elected.</exception>
     public static async Task RunAsync(
         WebApplicationBuilder builder, HostSettings settings, PostgresDatabase database, Func<SslStreamCertificateContext>? tls,
-        IReadOnlyList<string> warnings, Func<WebApplicationBuilder> createBuilder, CancellationToken cancellation)
+        Func<WebApplicationBuilder> createBuilder, CancellationToken cancellation)
     {
         Check(settings);
         builder.Logging.AddFilter("Yarp", LogLevel.None);
         builder.Services.AddHttpForwarder().AddSingleton(TimeProvider.System).AddHostedService<CertificateReloader>();
         await using var front = builder.Build();
-        ConsoleLog.Warn(front.Logger, warnings);
 
         // The elector needs the server's address, which with port 0 is known only once it listens.
         Elector? elector = null;
@@ -108,7 +107,7 @@ internal static partial class InstanceHost
                 var (fenced, application) = (WriteFence.Raise(database, term.Lease), CreateBuilder());
                 application.Services.AddSingleton<IServer>(server).AddSingleton(term)
                     .AddSingleton<IInstanceQueries>(new ElectedInstances(elector));
-                await ControlPlaneHost.RunApplicationAsync(application, settings, fenced, [], end.Token);
+                await ControlPlaneHost.RunApplicationAsync(application, settings, fenced, end.Token);
                 return term.Ended.IsCancellationRequested && !stop.IsCancellationRequested;
             }
             catch (Exception e) when (!stop.IsCancellationRequested && (!term.IsHeld || IsOutage(e)))

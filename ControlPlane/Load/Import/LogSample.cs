@@ -40,17 +40,17 @@ internal sealed record LogSample(
     // Returns whole lines only.
     private static (byte[] Text, string? Failure) Unpack(byte[] head, bool isWhole)
     {
-        var text = new byte[UnpackedBytes];
-        var length = 0;
+        using var text = new MemoryStream();
         try
         {
             using var file = new InputFile(new MemoryStream(head), LogReader.MaxBytes);
-            for (int read; length < text.Length && (read = file.Read(text.AsSpan(length, Math.Min(4096, text.Length - length)))) > 0;)
+            var lines = new InputLines(file);
+            while (text.Length < UnpackedBytes && lines.Read() is { } line && (isWhole || line.End.Length > 0))
             {
-                length += read;
+                text.Write(RawText.Encode(line.Text + line.End));
             }
         }
-        catch (InputException e) when (isWhole || length == 0)
+        catch (InputException e) when (isWhole || text.Length == 0)
         {
             return ([], e.Message);
         }
@@ -59,7 +59,6 @@ internal sealed record LogSample(
             // The start of a compressed file is always cut off.
         }
 
-        var end = isWhole && length < text.Length ? length : text.AsSpan(0, length).LastIndexOfAny((byte)'\r', (byte)'\n') + 1;
-        return (text[..end], null);
+        return (text.ToArray(), null);
     }
 }

@@ -3,7 +3,6 @@ namespace ShardConsole.ControlPlane.Platform.Data;
 /// <summary>A POST that came with an Idempotency-Key.</summary>
 internal sealed class IdempotencyRow
 {
-    /// <summary>Grows with each request: the oldest is forgotten first.</summary>
     public long Id { get; set; }
 
     /// <summary>Hash of who asked, where, and under which key.</summary>

@@ -54,4 +54,6 @@ internal sealed class WebhookDeliveryRow
 
     /// <summary>When it is due; null when it has ended.</summary>
     public DateTimeOffset? NextAt { get; set; }
+
+    public WebhookDeliveryRow Copy() => (WebhookDeliveryRow)MemberwiseClone();
 }

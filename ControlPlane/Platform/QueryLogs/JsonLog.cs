@@ -20,7 +20,7 @@ internal static class JsonLog
             .Distinct().ToList();
         if (names.Count == 0)
         {
-            lines.ThrowIfDamaged();
+            RawText.RequireUtf8(sample[0].Text, sample[0].Number);
             throw new InputException(sample[0].Number, "JSON needs one object per line; convert an array with jq -c '.[]'");
         }
 
@@ -52,6 +52,11 @@ internal static class JsonLog
         }
 
         var entry = new LogEntry(line.Number, line.Text);
+        if (line.IsTooLong || !RawText.IsUtf8(line.Text))
+        {
+            return entry with { Problem = line.IsTooLong ? InputLines.TooLong : RawText.NotUtf8 };
+        }
+
         return With<LogEntry?>(line, json =>
         {
             JsonElement Field(string name) => json.TryGetProperty(name, out var value) ? value : default;
@@ -67,7 +72,7 @@ internal static class JsonLog
                     ? [.. keys.EnumerateArray().Select(one => new KeyAccess(Text(one), isWrite))]
                     : [new KeyAccess(Text(Field(key)), isWrite)],
             };
-        }) ?? entry with { Problem = line.IsTooLong ? InputLines.TooLong : RawText.IsUtf8(line.Text) ? "not a JSON object" : "not UTF-8" };
+        }) ?? entry with { Problem = "not a JSON object" };
     }
 
     private static string Text(JsonElement value) => value.ValueKind switch

@@ -8,6 +8,9 @@ internal sealed record ReplayOptions
     /// <summary>Addresses of nodes, "host:port"; the client finds the others.</summary>
     public required IReadOnlyList<string> Endpoints { get; init; }
 
+    /// <summary>The nodes' client password; null if they have none.</summary>
+    public string? Password { get; init; }
+
     /// <summary>Log seconds per real second, above 0.</summary>
     public double SpeedUp { get; init; } = 1;
 
@@ -37,6 +40,9 @@ internal sealed record ReplayOptions
 
     /// <summary>Read every written key at the end and compare it with the last acknowledged value.</summary>
     public bool Verify { get; init; } = true;
+
+    /// <summary>Also replay into a cluster that has keys.</summary>
+    public bool Overwrite { get; init; }
 
     /// <summary>Only requests at or after this log time.</summary>
     public DateTimeOffset? From { get; init; }

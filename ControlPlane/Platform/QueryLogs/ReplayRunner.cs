@@ -21,6 +21,11 @@ internal sealed class ReplayRunner(ReplayOptions options, TimeProvider time)
         using var silence = new ClusterSilence(options.RetrySeconds, time);
         try
         {
+            if (!options.Overwrite)
+            {
+                await ReplayTarget.RequireEmptyAsync(multiplexers[0], TimeSpan.FromSeconds(options.RetrySeconds), time, cancellation);
+            }
+
             var workers = Enumerable.Range(0, options.Workers)
                 .Select(i => new ReplayWorker(options, multiplexers[i % multiplexers.Count].GetDatabase(), silence, time)).ToArray();
             var running = Task.WhenAll(workers.Select(w => w.RunAsync(silence.IsOver)));
@@ -103,7 +108,7 @@ internal sealed class ReplayRunner(ReplayOptions options, TimeProvider time)
 
     private ReplayReport Report(ReplayWorker[] workers, Sent sent, double seconds)
     {
-        var latencies = new LatencyHistogram();
+        var latencies = ReplayWorker.NewHistogram();
         var kinds = new SortedDictionary<string, long>(StringComparer.Ordinal);
         foreach (var worker in workers)
         {
@@ -116,8 +121,10 @@ internal sealed class ReplayRunner(ReplayOptions options, TimeProvider time)
 
         return new ReplayReport(
             sent.Requests, sent.Writes, kinds.Values.Sum(), workers.Sum(w => w.Retries), seconds, sent.LogSeconds, sent.MaxLagSeconds,
-            latencies.Quantile(0.5), latencies.Quantile(0.99), latencies.Quantile(0.999), latencies.Max,
+            Percentile(50), Percentile(99), Percentile(99.9), Percentile(100),
             workers.Sum(w => w.VerifiedKeys), workers.Sum(w => (long)w.Lost.Count), [.. workers.SelectMany(w => w.Lost).Take(NamedLost)], kinds);
+
+        long Percentile(double percent) => latencies.TotalCount == 0 ? 0 : latencies.GetValueAtPercentile(percent);
     }
 
     private async Task<List<ConnectionMultiplexer>> ConnectAsync()
@@ -129,6 +136,7 @@ internal sealed class ReplayRunner(ReplayOptions options, TimeProvider time)
             AsyncTimeout = 5000,
             AllowAdmin = false,
             ClientName = "shardconsole-replay",
+            Password = options.Password,
         };
         foreach (var endpoint in options.Endpoints)
         {

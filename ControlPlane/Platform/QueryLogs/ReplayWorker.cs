@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Threading.Channels;
+using HdrHistogram;
 using ShardConsole.ControlPlane.Platform.Tables;
 using StackExchange.Redis;
 
@@ -8,6 +9,8 @@ namespace ShardConsole.ControlPlane.Platform.QueryLogs;
 /// <summary>Sends the requests of its keys one after the other, so that the order of each key is kept, and remembers what was acknowledged.</summary>
 internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, ClusterSilence silence, TimeProvider time)
 {
+    private const long MaxMicros = uint.MaxValue;
+
     private static readonly string[] NotExecuted = ["TRYAGAIN", "CLUSTERDOWN", "LOADING", "MOVED", "READONLY", "MASTERDOWN", "OOM"];
 
     private readonly Channel<Request> queue = Channel.CreateBounded<Request>(
@@ -16,7 +19,10 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
     private readonly Dictionary<string, Written> written = new(StringComparer.Ordinal);
 
     /// <summary>Time from the first try to the acknowledgement, retries included.</summary>
-    public LatencyHistogram Latencies { get; } = new();
+    public LongHistogram Latencies { get; } = NewHistogram();
+
+    /// <summary>Microseconds, to within 1 %.</summary>
+    public static LongHistogram NewHistogram() => new(MaxMicros, numberOfSignificantValueDigits: 2);
 
     /// <summary>Requests that were given up, by what was answered.</summary>
     public Dictionary<string, long> Errors { get; } = new(StringComparer.Ordinal);
@@ -95,7 +101,7 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
             }
         }
 
-        Latencies.Add((long)time.GetElapsedTime(started).TotalMicroseconds);
+        Latencies.RecordValue(Math.Clamp((long)time.GetElapsedTime(started).TotalMicroseconds, 1, MaxMicros));
     }
 
     /// <summary>Tries until the time for retries is over; null after that. A try whose fate is unknown is reported before the next.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Text.RegularExpressions;
 using ShardConsole.Shared.Startup;
 
@@ -15,7 +16,8 @@ internal sealed class ControlPlaneOptions
     /// <summary>Address to listen on.</summary>
     public string Bind { get; set; } = "127.0.0.1";
 
-    /// <summary>Port to listen on, 0..65535. 0 picks a free one.</summary>
+    /// <summary>Port to listen on. 0 picks a free one.</summary>
+    [Range(0, 65535)]
     public int Port { get; set; } = 5080;
 
     /// <summary>Semicolon-separated URLs to listen on, instead of <see cref="Bind"/> and <see cref="Port"/>.</summary>
@@ -39,7 +41,8 @@ internal sealed class ControlPlaneOptions
     /// <summary>Whether the console is served over https.</summary>
     public bool HasTls => TlsCertificate.Length > 0;
 
-    /// <summary>Model seconds per real second, 1..1000. If unset, 1, or 144 in the demo.</summary>
+    /// <summary>Model seconds per real second. If unset, 1, or 144 in the demo.</summary>
+    [Range(1.0, 1000)]
     public double? Clock { get; set; }
 
     /// <summary>Generate load and history.</summary>
@@ -84,16 +87,6 @@ internal sealed class ControlPlaneOptions
         if (!Regex.IsMatch(PathBase, @"\A(/[A-Za-z0-9_~-][A-Za-z0-9_~.-]*)*/?\z"))
         {
             yield return $"--path-base {PathBase} is not a path such as /console. Use letters, digits, '-', '_', '.' and '/'.";
-        }
-
-        if (Port is < 0 or > 65535)
-        {
-            yield return $"--port {Port} is outside 0..65535.";
-        }
-
-        if (Clock is not (null or (>= 1 and <= 1000)))
-        {
-            yield return $"--clock {Clock} is outside 1..1000.";
         }
 
         if (HasTls != TlsKey.Length > 0)

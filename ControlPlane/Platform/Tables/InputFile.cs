@@ -5,7 +5,7 @@ using ZstdSharp;
 namespace ShardConsole.ControlPlane.Platform.Tables;
 
 /// <summary>
-/// The content of a user's file or pipe: unpacked if it is gzip or zstd, converted to UTF-8 if it is UTF-16 or UTF-32, and limited in size.
+/// The text of a user's file or pipe: unpacked if it is gzip or zstd, and limited in size. It is UTF-8, or what its byte order mark says.
 /// Every failure is an <see cref="InputException"/>.
 /// </summary>
 internal sealed class InputFile : IDisposable
@@ -15,8 +15,11 @@ internal sealed class InputFile : IDisposable
 
     public const long FreeBytes = 256L << 20;
 
+    private const int BufferSize = 1 << 14;
+
     private readonly PeekStream stored;
     private readonly PeekStream content;
+    private readonly StreamReader reader;
     private readonly string? compression;
     private readonly long maxBytes;
     private readonly CancellationToken cancellation;
@@ -41,36 +44,38 @@ internal sealed class InputFile : IDisposable
                 "zstd" => new PeekStream(new DecompressionStream(stored, checkEndOfStream: true, leaveOpen: false)),
                 _ => stored,
             };
-            if (WideEncoding(content.Head) is { } encoding)
-            {
-                content = new PeekStream(Encoding.CreateTranscodingStream(content, encoding, Encoding.UTF8));
-            }
         }
         catch (Exception e) when (IsDamage(e))
         {
             throw Damaged(e);
         }
 
-        if (Unsupported(content.Head) is { } problem)
+        using var head = new StreamReader(new MemoryStream(content.Head.ToArray()));
+        Start = head.ReadToEnd().TrimStart();
+        if (Unsupported(content.Head, Start) is { } problem)
         {
-            throw new InputException(0, problem);
+            throw new InputException(problem == RawText.NotUtf8 ? 1 : 0, problem);
         }
+
+        // Keys are bytes, and a UTF-8 decoder would replace the invalid ones. Latin-1 passes all bytes on to Decode.
+        var hasUtf8Mark = content.Head.StartsWith(Encoding.UTF8.Preamble);
+        reader = new StreamReader(content, Encoding.Latin1, detectEncodingFromByteOrderMarks: !hasUtf8Mark, BufferSize);
     }
 
     /// <summary>Bytes consumed of the file as it is stored.</summary>
     public long BytesRead => stored.Position;
 
-    /// <summary>The content's first bytes after any byte order mark and white space.</summary>
-    public ReadOnlySpan<byte> Start => WithoutMark(content.Head).TrimStart(" \t\r\n"u8);
+    /// <summary>The first characters after any white space.</summary>
+    public string Start { get; }
 
-    /// <summary>Returns 0 at the end.</summary>
-    public int Read(Span<byte> buffer)
+    /// <summary>Reads characters that have yet to pass <see cref="Decode"/>. Line breaks are final. Returns 0 at the end.</summary>
+    public int Read(Span<char> buffer)
     {
         cancellation.ThrowIfCancellationRequested();
         int read;
         try
         {
-            read = content.Read(buffer);
+            read = reader.Read(buffer[..Math.Min(buffer.Length, BufferSize)]);
         }
         catch (Exception e) when (IsDamage(e))
         {
@@ -85,60 +90,45 @@ internal sealed class InputFile : IDisposable
         return content.Position > maxBytes ? throw TooLarge() : read;
     }
 
-    /// <summary>The whole content, without a byte order mark; null if it is larger than the limit.</summary>
-    public ReadOnlyMemory<byte>? ReadAll(int limitBytes)
+    /// <summary>Turns whole lines from <see cref="Read"/> into <see cref="RawText"/>.</summary>
+    public string Decode(string text)
     {
-        var all = new MemoryStream();
-        var buffer = new byte[1 << 16];
-        for (int read; (read = Read(buffer)) > 0;)
-        {
-            if (all.Length + read > limitBytes)
-            {
-                return null;
-            }
+        var isBytes = reader.CurrentEncoding.CodePage == Encoding.Latin1.CodePage && !Ascii.IsValid(text);
 
-            all.Write(buffer, 0, read);
-        }
-
-        var bytes = all.GetBuffer().AsMemory(0, (int)all.Length);
-        return (ReadOnlyMemory<byte>)bytes[^WithoutMark(bytes.Span).Length..];
+        // Files that were concatenated have a byte order mark in front of each part.
+        return (isBytes ? RawText.Decode(Encoding.Latin1.GetBytes(text)) : text).TrimStart('\uFEFF');
     }
 
-    public void Dispose() => content.Dispose();
-
-    private static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> bytes) => bytes is [0xEF, 0xBB, 0xBF, ..] ? bytes[3..] : bytes;
-
-    private static Encoding? WideEncoding(ReadOnlySpan<byte> head) => head switch
+    /// <summary>The whole text; null if it is longer than the limit.</summary>
+    public string? ReadAll(int maxLength)
     {
-        [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
-        [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: true),
-        [0xFF, 0xFE, ..] or [> 0, 0, > 0, 0, > 0, 0, ..] => Encoding.Unicode,
-        [0xFE, 0xFF, ..] or [0, > 0, 0, > 0, 0, > 0, ..] => Encoding.BigEndianUnicode,
+        var (all, buffer) = (new StringBuilder(), new char[BufferSize]);
+        for (int read; all.Length <= maxLength && (read = Read(buffer)) > 0;)
+        {
+            all.Append(buffer, 0, read);
+        }
+
+        return all.Length <= maxLength ? RawText.RequireUtf8(Decode(all.ToString()), 1) : null;
+    }
+
+    public void Dispose() => reader.Dispose();
+
+    private static string? Unsupported(ReadOnlySpan<byte> head, string text) => head switch
+    {
+        [0x50, 0x4B, 3, 4, ..] => "this is a zip archive or a workbook; unpack it, or save the sheet as CSV",
+        [0xD0, 0xCF, 0x11, 0xE0, ..] => "this is an Excel workbook; save the sheet as CSV",
+        [0xFD, 0x37, 0x7A, 0x58, 0x5A, ..] => "this is xz; unpack it, or compress it with gzip or zstd",
+        [0x42, 0x5A, 0x68, _, 0x31, 0x41, ..] => "this is bzip2; unpack it, or compress it with gzip or zstd",
+        [0x1F, 0x8B, ..] or [0x28, 0xB5, 0x2F, 0xFD, ..] => "the file is compressed twice; unpack it",
+        [0x50, 0x41, 0x52, 0x31, 0x15, ..] => "this is Parquet; export it as CSV",
+        [_, 0, > 0, 0, > 0, 0, ..] or [0, _, 0, > 0, 0, > 0, ..] => RawText.NotUtf8,
+        { Length: > 262 } when head[257..].StartsWith("ustar"u8) && head[256] == 0 => "this is a tar archive; unpack it",
+
+        // NUL does not count: a log that was truncated while it was open starts with a run of them.
+        _ when text.Count(c => c is (> '\0' and < '\t') or (> '\r' and < '\e')) > Math.Max(2, text.Length / 20) =>
+            "this is a binary file; only text is read, plain, gzip or zstd",
         _ => null,
     };
-
-    private static string? Unsupported(ReadOnlySpan<byte> head)
-    {
-        var controls = 0;
-        foreach (var value in head)
-        {
-            // NUL does not count: a log that was truncated while it was open starts with a run of them.
-            controls += value is (> 0 and < 9) or (> 13 and < 27) ? 1 : 0;
-        }
-
-        return head switch
-        {
-            [0x50, 0x4B, 3, 4, ..] => "this is a zip archive or a workbook; unpack it, or save the sheet as CSV",
-            [0xD0, 0xCF, 0x11, 0xE0, ..] => "this is an Excel workbook; save the sheet as CSV",
-            [0xFD, 0x37, 0x7A, 0x58, 0x5A, ..] => "this is xz; unpack it, or compress it with gzip or zstd",
-            [0x42, 0x5A, 0x68, _, 0x31, 0x41, ..] => "this is bzip2; unpack it, or compress it with gzip or zstd",
-            [0x1F, 0x8B, ..] or [0x28, 0xB5, 0x2F, 0xFD, ..] => "the file is compressed twice; unpack it",
-            [0x50, 0x41, 0x52, 0x31, 0x15, ..] => "this is Parquet; export it as CSV",
-            { Length: > 262 } when head[257..].StartsWith("ustar"u8) && head[256] == 0 => "this is a tar archive; unpack it",
-            _ when controls > 2 && controls > head.Length / 20 => "this is a binary file; only text is read, plain, gzip or zstd",
-            _ => null,
-        };
-    }
 
     private static bool IsDamage(Exception e) => e is IOException or InvalidDataException or ZstdException;
 

@@ -26,11 +26,10 @@ internal sealed class InputLines(InputFile file)
     private const int MaxAheadCharacters = 4 << 20;
 
     // Holds any line within the limit: a character has at most three bytes.
-    private readonly byte[] buffer = new byte[4 * MaxLength];
+    private readonly char[] buffer = new char[4 * MaxLength];
     private readonly List<TextLine> ahead = [];
     private int aheadStart;
     private int aheadCharacters;
-    private InputException? deferred;
     private int start;
     private int end;
     private bool isOver;
@@ -42,7 +41,7 @@ internal sealed class InputLines(InputFile file)
     {
         if (aheadStart == ahead.Count)
         {
-            return deferred is null ? Next() : throw deferred;
+            return Next();
         }
 
         var line = ahead[aheadStart++];
@@ -56,29 +55,22 @@ internal sealed class InputLines(InputFile file)
         return line;
     }
 
-    /// <summary>A line that is yet to be read, from 0. Null past the end, past the look ahead, or where the file is damaged.</summary>
+    /// <summary>A line that is yet to be read, from 0. Null past the end or past the look ahead.</summary>
+    /// <exception cref="InputException">The file is damaged or exceeds a limit.</exception>
     public TextLine? Peek(int offset)
     {
-        try
+        while (aheadStart + offset >= ahead.Count)
         {
-            while (aheadStart + offset >= ahead.Count)
+            if (offset >= MaxAheadLines || aheadCharacters > MaxAheadCharacters || Next() is not { } line)
             {
-                if (deferred is not null || offset >= MaxAheadLines || aheadCharacters > MaxAheadCharacters || Next() is not { } line)
-                {
-                    return null;
-                }
-
-                ahead.Add(line);
-                aheadCharacters += line.Text.Length;
+                return null;
             }
 
-            return ahead[aheadStart + offset];
+            ahead.Add(line);
+            aheadCharacters += line.Text.Length;
         }
-        catch (InputException e)
-        {
-            deferred = e;
-            return null;
-        }
+
+        return ahead[aheadStart + offset];
     }
 
     /// <summary>The lines that are yet to be read and are not blank, as far as the look ahead goes.</summary>
@@ -93,27 +85,19 @@ internal sealed class InputLines(InputFile file)
         }
     }
 
-    /// <summary>Throws if looking ahead met damage: that, and not the format, is then why nothing was recognised.</summary>
-    public void ThrowIfDamaged()
-    {
-        if (deferred is not null)
-        {
-            throw deferred;
-        }
-    }
-
+    // StreamReader.ReadLine has no limit, and drops the line break, which may be part of a quoted key.
     private TextLine? Next()
     {
         string? cut = null;
         for (var skipped = 0; ; Fill())
         {
             var rest = buffer.AsSpan(start, end - start);
-            var length = rest.IndexOfAny((byte)'\r', (byte)'\n');
+            var length = rest.IndexOfAny('\r', '\n');
 
             // A CR at the end of the buffer may be the first half of CRLF.
             if (length >= 0 && (rest[length] == '\n' || length + 1 < rest.Length || isOver))
             {
-                var ending = rest[length] == '\n' ? "\n" : rest[length..].StartsWith("\r\n"u8) ? "\r\n" : "\r";
+                var ending = rest[length] == '\n' ? "\n" : rest[length..].StartsWith("\r\n") ? "\r\n" : "\r";
                 start += length + ending.Length;
                 return new TextLine(++number, cut ?? Decode(rest[..length]), ending);
             }
@@ -136,10 +120,9 @@ internal sealed class InputLines(InputFile file)
         }
     }
 
-    // Files that were concatenated have a byte order mark in front of each part.
-    private static string Decode(ReadOnlySpan<byte> bytes)
+    private string Decode(ReadOnlySpan<char> line)
     {
-        var text = RawText.Decode(bytes is [0xEF, 0xBB, 0xBF, ..] ? bytes[3..] : bytes);
+        var text = file.Decode(line.ToString());
         return text.Length > MaxLength ? text[..(MaxLength + 1)] : text;
     }
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
@@ -12,8 +11,6 @@ internal readonly record struct ParsedNumber(double Value, DecimalMark Mark = De
 /// <summary>Reads numbers with either decimal mark and any thousands separator. Pure.</summary>
 internal static partial class NumberText
 {
-    private static readonly SearchValues<char> Spaces = SearchValues.Create(" '\u00A0\u2009\u202F\u2019");
-
     private static readonly HashSet<string> Missing = new(StringComparer.OrdinalIgnoreCase)
     {
         "", "-", "\u2013", "\u2014", "NA", "N/A", "null", "nil", "none", "undefined", @"\N", "#N/A", "#DIV/0!", "#VALUE!", "#NUM!", "#REF!",
@@ -25,47 +22,33 @@ internal static partial class NumberText
     /// <param name="mark">The decimal mark, if it is known.</param>
     public static bool TryParse(string text, DecimalMark mark, out ParsedNumber number)
     {
-        number = default;
-        if (text.AsSpan().ContainsAny(Spaces))
+        text = text.AsSpan().TrimStart("+-").Equals("Inf", StringComparison.OrdinalIgnoreCase) ? "Infinity" : text;
+        var withPoint = mark == DecimalMark.Comma ? null : Parse(text, '.');
+        var withComma = mark == DecimalMark.Point ? null : Parse(text, ',');
+        number = (withPoint, withComma) switch
         {
-            return SpaceGroups().IsMatch(text) && TryParse(string.Concat(text.Where(c => !Spaces.Contains(c))), mark, out number);
-        }
-
-        var last = text.AsSpan().LastIndexOfAny('.', ',');
-        if (last < 0)
-        {
-            var isInfinite = text.AsSpan().TrimStart("+-").Equals("inf", StringComparison.OrdinalIgnoreCase);
-            return TryPlain(isInfinite ? "Infinity" : text, DecimalMark.Auto, out number);
-        }
-
-        var (own, other) = text[last] == '.' ? (DecimalMark.Point, DecimalMark.Comma) : (DecimalMark.Comma, DecimalMark.Point);
-        if (mark == DecimalMark.Auto && last == text.Length - 4 && OneGroup().IsMatch(text))
-        {
-            number = new ParsedNumber(double.Parse(text.Remove(last, 1), CultureInfo.InvariantCulture), own, IsAmbiguous: true);
-            return true;
-        }
-
-        // A mark that is repeated separates thousands.
-        mark = mark != DecimalMark.Auto ? mark : text.IndexOf(text[last], StringComparison.Ordinal) < last ? other : own;
-        var plain = mark == DecimalMark.Point ? text : string.Concat(text.Select(c => c == ',' ? '.' : c == '.' ? ',' : c));
-        return (!plain.Contains(',', StringComparison.Ordinal) || CommaGroups().IsMatch(plain))
-            && TryPlain(plain.Replace(",", "", StringComparison.Ordinal), mark, out number);
+            ({ } point, null) => new(point, DecimalMark.Point),
+            (null, { } comma) => new(comma, DecimalMark.Comma),
+            ({ } point, { } comma) when Math.Abs(point) < Math.Abs(comma) => new(comma, DecimalMark.Point, IsAmbiguous: true),
+            ({ } point, { } comma) when Math.Abs(point) > Math.Abs(comma) => new(point, DecimalMark.Comma, IsAmbiguous: true),
+            _ => new(withPoint ?? 0),
+        };
+        return withPoint is not null || withComma is not null;
     }
 
-    private static bool TryPlain(string text, DecimalMark mark, out ParsedNumber number)
+    private static double? Parse(string text, char mark)
     {
-        var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
-        number = new ParsedNumber(value, mark);
-        return isNumber;
-    }
+        // NumberStyles.AllowThousands would read 1,2,3 as 123.
+        if (Grouped().Match(text) is { Success: true } match && match.Groups["separator"].Value is var separator && separator[0] != mark)
+        {
+            text = text.Replace(separator, "", StringComparison.Ordinal);
+        }
 
-    [GeneratedRegex("^[+-]?[1-9][0-9]{0,2}[.,][0-9]{3}$")]
-    private static partial Regex OneGroup();
+        var isNumber = double.TryParse(text.Replace(mark, '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
+        return isNumber && (mark == '.' || !text.Contains('.', StringComparison.Ordinal)) ? value : null;
+    }
 
     // Groups of two digits are Indian.
-    [GeneratedRegex(@"^[+-]?[1-9][0-9]{0,2}(,[0-9]{2,3})*,[0-9]{3}(\.[0-9]*)?$")]
-    private static partial Regex CommaGroups();
-
-    [GeneratedRegex("^[+-]?[1-9][0-9]{0,2}([^0-9.,][0-9]{3})+([.,][0-9]+)?$")]
-    private static partial Regex SpaceGroups();
+    [GeneratedRegex(@"^[+-]?[1-9][0-9]{0,2}(?<separator>[.,'\u2019\s])([0-9]{2,3}\k<separator>)*[0-9]{3}((?!\k<separator>)[.,][0-9]*)?$")]
+    private static partial Regex Grouped();
 }

@@ -7,10 +7,12 @@ namespace ShardConsole.ControlPlane.Platform.Tables;
 
 /// <summary>
 /// Carries arbitrary bytes in a string, because keys are bytes: each byte that is not valid UTF-8 becomes a lone surrogate, U+DC80 to
-/// U+DCFF. Such a string must pass <see cref="Encode"/>, <see cref="Escape"/> or <see cref="AsName"/> before it is stored or shown.
+/// U+DCFF. Such a string must pass <see cref="Encode"/>, <see cref="Escape"/> or <see cref="RequireUtf8"/> before it is stored or shown.
 /// </summary>
 internal static class RawText
 {
+    public const string NotUtf8 = "the text is not UTF-8; save the file as UTF-8";
+
     private const char FirstByte = '\uDC80';
     private const char LastByte = '\uDCFF';
     private const int ByteBase = 0xDC00;
@@ -112,8 +114,10 @@ internal static class RawText
         return Decode(bytes.AsSpan(0, length));
     }
 
-    /// <summary>A name is text, not bytes. If it is not UTF-8, it is read as spreadsheets on Windows write it, with a warning.</summary>
-    public static string AsName(string text, long line, InputWarnings warnings)
+    /// <summary>For everything but keys.</summary>
+    /// <param name="line">The text's first line.</param>
+    /// <exception cref="InputException">The text holds bytes that are not UTF-8.</exception>
+    public static string RequireUtf8(string text, long line)
     {
         if (!MayHoldBytes(text))
         {
@@ -121,13 +125,9 @@ internal static class RawText
         }
 
         var bytes = Encode(text);
-        if (Utf8.IsValid(bytes))
-        {
-            return Encoding.UTF8.GetString(bytes);
-        }
-
-        warnings.Add(line, "the text is not UTF-8 and was read as Windows-1252; if names look wrong, save the file as UTF-8");
-        return CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(bytes);
+        Utf8.ToUtf16(bytes, new char[bytes.Length], out var valid, out _, replaceInvalidSequences: false);
+        return valid == bytes.Length ? Encoding.UTF8.GetString(bytes)
+            : throw new InputException(line + bytes.AsSpan(0, valid).Count((byte)'\n'), NotUtf8);
     }
 
     /// <summary>The start of a text for a message, without control characters.</summary>

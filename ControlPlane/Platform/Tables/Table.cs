@@ -45,6 +45,7 @@ internal sealed class Table(InputLines lines, char separator, bool trim = true)
     };
 
     /// <summary>Finds the separator and the header below any title rows. Consumes nothing.</summary>
+    /// <remarks>CsvHelper's detection only counts characters, so title rows and keys such as a|b|c|d mislead it.</remarks>
     /// <param name="score">How well a row serves as the header of the rows after it; 0 if it is none. Of equals, the first wins.</param>
     public static (Table Table, TableRow Header)? FindHeader(InputLines lines, Func<TableRow, IEnumerable<TableRow>, int> score)
     {

@@ -26,8 +26,8 @@ internal sealed class TimeColumn(TimeZoneInfo zone, TimeFormat format)
 
     /// <summary>Chooses the format from the file's first timestamps, unless the user has named one.</summary>
     /// <param name="ahead">Enumerated only as far as needed.</param>
-    /// <param name="hasDailyRows">Whether whole numbers may be a spreadsheet's dates. In a log they are more likely seconds.</param>
-    /// <exception cref="InputException">Day and month cannot be told apart.</exception>
+    /// <param name="hasDailyRows">Whether whole numbers may be a spreadsheet's dates. In a log they may as well be seconds.</param>
+    /// <exception cref="InputException">The timestamps can be read in two ways.</exception>
     public static TimeColumn Detect(
         IEnumerable<(long Line, string Text)> ahead, ReadOptions options, bool hasDailyRows, InputWarnings warnings)
     {
@@ -50,11 +50,14 @@ internal sealed class TimeColumn(TimeZoneInfo zone, TimeFormat format)
             return new TimeColumn(options.Zone, isCompact ? TimeFormat.Auto : TimeFormat.Unix);
         }
 
-        var isDays = hasDailyRows || !numbers.TrueForAll(double.IsInteger);
-        warnings.Add(sample[0].Line, $"'{sample[0].Text}' was read as " + (isDays
-            ? $"a spreadsheet date; if it is seconds, set {options.Option("--time-format")} to Unix"
-            : $"seconds; if it is a spreadsheet date, set {options.Option("--time-format")} to Spreadsheet"));
-        return new TimeColumn(options.Zone, isDays ? TimeFormat.Spreadsheet : TimeFormat.Unix);
+        var (line, text, option) = (sample[0].Line, sample[0].Text, options.Option("--time-format"));
+        if (!hasDailyRows && numbers.TrueForAll(double.IsInteger))
+        {
+            throw new InputException(line, $"'{text}' can be seconds or a spreadsheet date; set {option} to Unix or Spreadsheet");
+        }
+
+        warnings.Add(line, $"'{text}' was read as a spreadsheet date; if it is seconds, set {option} to Unix");
+        return new TimeColumn(options.Zone, TimeFormat.Spreadsheet);
     }
 
     /// <summary>Returns a function that takes the timestamp from a row, joining a date column with a time of day.</summary>

@@ -8,8 +8,21 @@ internal static partial class TimeText
 {
     private const int MaxLength = 100;
     private const double MaxUnixSeconds = 4.1e9;
+
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+    private static readonly string[] IsoForms = ["yyyy-MM-ddTHH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK"];
     private static readonly string[] CompactForms = ["yyyyMMdd", "yyyyMMddHHmm", "yyyyMMddHHmmss"];
-    private static readonly string[] Months = CultureInfo.InvariantCulture.DateTimeFormat.MonthNames;
+    private static readonly string[] DayFirstDates = ["d/M/yyyy", "d.M.yyyy", "d-M-yyyy", "d/M/yy", "d.M.yy"];
+    private static readonly string[] MonthFirstDates = ["M/d/yyyy", "M.d.yyyy", "M-d-yyyy", "M/d/yy", "M.d.yy"];
+    private static readonly string[] Clocks = ["H:mm:ss.FFFFFFF", "H:mm", "h:mm:ss.FFFFFFFtt", "h:mmtt", "HHmmss.FFFFFFF", "HHmm"];
+    private static readonly string[] Offsets = ["zzz", "%z"];
+
+    // Dates with one reading. A space stands for any punctuation.
+    private static readonly string[] Dates =
+    [
+        "yyyy M d", "d MMM yyyy", "MMM d yyyy", "yyyyMMdd", "yyyy MMM d", "d MMM yy", "d MMMM yyyy", "MMMM d yyyy", "yyyy MMMM d",
+        "d MMMM yy",
+    ];
 
     // CST, IST and BST are absent because each names several zones.
     private static readonly Dictionary<string, int> ZoneHours = new(StringComparer.OrdinalIgnoreCase)
@@ -33,7 +46,8 @@ internal static partial class TimeText
                 : (format != TimeFormat.Unix && TryCompact(text, out at)) || TryUnix(number, out at);
         }
 
-        return IsoTime.TryParseClock(text, out at) || TrySpelt(text, format, out at);
+        return DateTime.TryParseExact(text, IsoForms, Invariant, DateTimeStyles.AdjustToUniversal, out at)
+            || TryParts(text, format, out at);
     }
 
     /// <summary>Whether the text is a timestamp in any format.</summary>
@@ -43,25 +57,15 @@ internal static partial class TimeText
     public static bool IsClearlyTime(string text) =>
         TryNumber(text, out _) ? TryParse(text, TimeFormat.Auto, out var at) && at.Year > 1990 : IsTime(text);
 
-    public static bool TryNumber(string text, out double number)
-    {
-        // Several times as fast, with the same result.
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var whole))
-        {
-            number = whole;
-            return true;
-        }
-
-        return double.TryParse(text.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out number)
-            && double.IsFinite(number);
-    }
+    public static bool TryNumber(string text, out double number) =>
+        double.TryParse(text.Replace(',', '.'), NumberStyles.Float, Invariant, out number) && double.IsFinite(number);
 
     /// <summary>20260302, 202603020800 or 20260302080000.</summary>
     public static bool TryCompact(string text, out DateTime at)
     {
         at = default;
         return text is ['1', '9', ..] or ['2', '0', ..] && text.Length is 8 or 12 or 14
-            && DateTime.TryParseExact(text, CompactForms, CultureInfo.InvariantCulture, DateTimeStyles.None, out at);
+            && DateTime.TryParseExact(text, CompactForms, Invariant, DateTimeStyles.None, out at);
     }
 
     // Seconds, milliseconds, microseconds and nanoseconds are told apart by their size.
@@ -81,72 +85,66 @@ internal static partial class TimeText
         return fits;
     }
 
-    private static bool TrySpelt(string text, TimeFormat format, out DateTime at)
+    // Date, clock and zone each have a table, since their combinations would be hundreds of formats.
+    private static bool TryParts(string text, TimeFormat format, out DateTime at)
     {
         at = default;
-        if (Spelling().Match(text) is not { Success: true } match)
+        var parts = Parts().Match(text).Groups;
+        var clock = parts["clock"].Success ? parts["clock"].Value.Replace(',', '.') + parts["half"].Value : "0:00";
+        var (zone, offset, zoneHours, shifted) = (parts["zone"], parts["offset"], 0, default(DateTimeOffset));
+        if (!TryDate(parts["date"].Value, format, out var date) || date.Year is < 1000 or > 9000
+            || !TimeOnly.TryParseExact(clock, Clocks, Invariant, DateTimeStyles.None, out var time)
+            || (zone.Success && !ZoneHours.TryGetValue(zone.Value, out zoneHours))
+            || (offset.Success && !DateTimeOffset.TryParseExact(offset.ValueSpan, Offsets, Invariant, DateTimeStyles.None, out shifted)))
         {
             return false;
         }
 
-        var groups = match.Groups;
-        int Number(string name) => groups[name] is { Success: true } part ? int.Parse(part.ValueSpan, CultureInfo.InvariantCulture) : 0;
-
-        var (year, month, day) = (Number("year"), Number("month"), Number("day"));
-        year += groups["year"].Length > 2 ? 0 : year < 70 ? 2000 : 1900;
-        if (groups["name"] is { Success: true, Value: var monthName })
-        {
-            month = Array.FindIndex(Months, full => full.StartsWith(monthName, StringComparison.OrdinalIgnoreCase)) + 1;
-        }
-        else if (groups["mark"] is { Success: true, Value: var mark })
-        {
-            if (format == TimeFormat.MonthFirst || (format != TimeFormat.DayFirst && mark != "." && month > 12))
-            {
-                (day, month) = (month, day);
-            }
-            else if (format != TimeFormat.DayFirst && mark != "." && day <= 12 && day != month)
-            {
-                return false;
-            }
-        }
-
-        var (hour, minute, second) = (Number("hour"), Number("minute"), Number("second"));
-        if (groups["half"] is { Success: true, Value: var half })
-        {
-            hour = hour > 12 ? 24 : (hour % 12) + (half is "p" or "P" ? 12 : 0);
-        }
-
-        var offset = (Number("hours") * 60) + Number("minutes");
-        var zoneHours = 0;
-        if (year is < 1000 or > 9000 || month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth(year, month)
-            || hour > 23 || minute > 59 || second > 59 || offset > 14 * 60
-            || (groups["zone"].Success && !ZoneHours.TryGetValue(groups["zone"].Value, out zoneHours)))
-        {
-            return false;
-        }
-
-        var kind = groups["zone"].Success || groups["sign"].Success ? DateTimeKind.Utc : DateTimeKind.Unspecified;
-        var fraction = groups["fraction"].Success ? int.Parse(groups["fraction"].Value.PadRight(7, '0'), CultureInfo.InvariantCulture) : 0;
-        offset = !groups["sign"].Success ? zoneHours * 60 : groups["sign"].ValueSpan is "-" ? -offset : offset;
-        at = new DateTime(year, month, day, hour, minute, second, kind).AddTicks(fraction).AddMinutes(-offset);
+        var kind = zone.Success || offset.Success ? DateTimeKind.Utc : DateTimeKind.Unspecified;
+        at = date.ToDateTime(time, kind) - (offset.Success ? shifted.Offset : TimeSpan.FromHours(zoneHours));
         return true;
     }
 
+    private static bool TryDate(string text, TimeFormat format, out DateOnly date)
+    {
+        var words = Punctuation().Replace(text, " ").Replace("Sept ", "Sep ", StringComparison.OrdinalIgnoreCase);
+        if (DateOnly.TryParseExact(words, Dates, Invariant, DateTimeStyles.None, out date))
+        {
+            return true;
+        }
+
+        var isDayFirst = DateOnly.TryParseExact(text, DayFirstDates, Invariant, DateTimeStyles.None, out var dayFirst);
+        var isMonthFirst = DateOnly.TryParseExact(text, MonthFirstDates, Invariant, DateTimeStyles.None, out var monthFirst);
+        if (format == TimeFormat.MonthFirst)
+        {
+            date = monthFirst;
+            return isMonthFirst;
+        }
+
+        if (format == TimeFormat.DayFirst || text.Contains('.', StringComparison.Ordinal))
+        {
+            date = dayFirst;
+            return isDayFirst;
+        }
+
+        date = isDayFirst ? dayFirst : monthFirst;
+        return isDayFirst != isMonthFirst || (isDayFirst && dayFirst == monthFirst);
+    }
+
+    [GeneratedRegex(@"[-/.,\s]+")]
+    private static partial Regex Punctuation();
+
+    // Digits below 100 ns, and a zone's name after its offset, are dropped. TimeOnly would read 24:00 as the start of the same day.
     [GeneratedRegex(
         """
-        ^((mon|tue|wed|thu|fri|sat|sun)[a-z]*,?\s+)?
-        ( (?<year>[0-9]{4})[-/.](?<month>[0-9]{1,2})[-/.](?<day>[0-9]{1,2})
-        | (?<year>[0-9]{4})[-/\s](?<name>[a-z]{3,9})[-/\s](?<day>[0-9]{1,2})
-        | (?<day>[0-9]{1,2})(?<mark>[/.])(?<month>[0-9]{1,2})[/.](?<year>[0-9]{4}|[0-9]{2})
-        | (?<day>[0-9]{1,2})(?<mark>-)(?<month>[0-9]{1,2})-(?<year>[0-9]{4})
-        | (?<day>[0-9]{1,2})\.?[-/\s](?<name>[a-z]{3,9})\.?[-/\s](?<year>[0-9]{4}|[0-9]{2})
-        | (?<name>[a-z]{3,9})\.?\s+(?<day>[0-9]{1,2}),?\s+(?<year>[0-9]{4}) )
+        ^((mon|tue|wed|thu|fri|sat|sun)[a-z]*,?\s+)?(?<date>[^:]+?[0-9])
         ( ([T:_]|,?\s+(@\s+|at\s+)?)
-          (?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]{1,7})[0-9]*)?)?
-          (\s*(?<half>[ap])m)? )?
-        (\s*(?<zone>[a-z]{1,4}))?
-        (\s*(?<sign>[+-])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-5][0-9]))?(\s+[a-z]{3,5}|\s+\(.*\)|\[.*\])?)?$
+          (?!24)(?<clock>([0-9]{1,2}:[0-9:]{2,5}|(?<=^[0-9]{8}[T\s])[0-9]{4,6})([.,][0-9]{1,7})?)((?<=[.,][0-9]{7})[0-9]+)?
+          (\s*(?<half>[ap]m))?
+          (\s*(?<zone>[a-z]{1,4}))?
+          (\s*(?<offset>[+-][0-9:]{1,5})(\s+[a-z]{3,5}|\s+\(.*\)|\[.*\])?)?
+        | \s*(?<zone>Z|UTC|GMT) )?$
         """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
-    private static partial Regex Spelling();
+    private static partial Regex Parts();
 }

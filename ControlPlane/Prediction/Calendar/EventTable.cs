@@ -23,7 +23,6 @@ internal static partial class EventTable
 
         if (Table.FindHeader(lines, (row, _) => Score(row)) is not var (table, header))
         {
-            lines.ThrowIfDamaged();
             var first = lines.Ahead().FirstOrDefault(new TextLine(1, "", ""));
             throw new InputException(
                 first.Number, first.IsTooLong ? InputLines.TooLong : $"the header must be {Header}, or the file iCalendar");
@@ -51,7 +50,7 @@ internal static partial class EventTable
                 throw new InputException(row.Line, row.Problem ?? $"'{RawText.Excerpt(row.Text)}' is not {RawText.Excerpt(header.Text)}");
             }
 
-            var fields = Array.ConvertAll(columns, column => RawText.AsName(row[column].Trim(), row.Line, warnings));
+            var fields = Array.ConvertAll(columns, column => RawText.RequireUtf8(row[column].Trim(), row.Line));
             yield return Parse(row.Line, fields, table.Separator, defaults, warnings);
         }
     }

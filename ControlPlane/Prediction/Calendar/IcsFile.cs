@@ -12,7 +12,7 @@ internal static class IcsFile
     public static List<IcsEvent> Read(InputLines lines, EventDefaults defaults, InputWarnings warnings)
     {
         var events = new List<IcsEvent>();
-        var text = new StringBuilder();
+        var properties = new List<(long Line, StringBuilder Text)>();
         var (start, nested, counted) = (0L, 0, 0L);
         while (lines.Read() is { } line)
         {
@@ -34,8 +34,8 @@ internal static class IcsFile
             }
             else if (Is("END:VEVENT"))
             {
-                var properties = RawText.AsName(text.ToString(), start, warnings).Split('\n', StringSplitOptions.TrimEntries);
-                events.Add(new IcsEvent(start, string.Join("\r\n", properties), defaults, warnings));
+                var text = string.Concat(properties.Select(p => $"\r\n{RawText.RequireUtf8(p.Text.ToString(), p.Line).Trim()}"));
+                events.Add(new IcsEvent(start, text, defaults, warnings));
                 counted += events[^1].Count;
                 if (events.Count > EventFile.MaxEvents || counted > MaxCounted)
                 {
@@ -44,12 +44,16 @@ internal static class IcsFile
                         : $"there are more than {EventFile.MaxEvents} events, the limit");
                 }
 
-                (start, text.Length) = (0, 0);
+                (start, properties) = (0, []);
+            }
+            else if (line.Text is [' ' or '\t', ..] && !line.IsBlank && properties.Count > 0)
+            {
+                // Unfolded here, because a fold may split a character's bytes.
+                properties[^1].Text.Append(line.Text.AsSpan(1));
             }
             else if (!line.IsBlank)
             {
-                // Unfolded here, because a fold may split a character's bytes.
-                _ = line.Text[0] is ' ' or '\t' ? text.Append(line.Text.AsSpan(1)) : text.Append('\n').Append(line.Text);
+                properties.Add((line.Number, new StringBuilder(line.Text)));
             }
         }
 

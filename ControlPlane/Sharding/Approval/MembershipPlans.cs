@@ -91,7 +91,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
 
         var kept = whyNot is null ? "" : $", as far as the rules allow ({whyNot})";
         var plan = fleet.Capabilities.HasPrimaries
-            ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
+            ? PlanOf(state, moves, empties ? $"Empties {name}{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
             : empties ? PlanOf(state, moves, $"Empties the shards that are removed with {name}{kept}", emptied: node)
             : PlanOf(state, moves, $"Fills the shards of new node {name}{kept}", share);
         var open = await OpenAsync(cancellation);

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Incidents.Core;
@@ -42,7 +43,7 @@ internal sealed partial class IncidentMonitor(
 
     public IReadOnlyList<LastingCondition> Lasting => lasting;
 
-    /// <summary>The open incidents as they are stored. Only these are announced, so a restart never repeats a message.</summary>
+    /// <summary>The open incidents to announce: the stored ones, so that a restart repeats no message, or all on a full disk.</summary>
     public IReadOnlyList<Incident>? Stored => stored;
 
     /// <inheritdoc cref="IncidentTracker.ActionItems"/>
@@ -189,6 +190,7 @@ internal sealed partial class IncidentMonitor(
             }
 
             isFailing = true;
+            stored = StorageFault.Is(e) ? open : stored;
             return;
         }
 
@@ -204,6 +206,6 @@ internal sealed partial class IncidentMonitor(
     [LoggerMessage(Level = LogLevel.Information, Message = "Incident {Id} ({State}): {Title}")]
     private static partial void StateChanged(ILogger logger, long id, IncidentState state, string title);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Writing incidents failed ({Reason}); retrying. None is announced until then")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Writing incidents failed ({Reason}); retrying")]
     private static partial void NotWritten(ILogger logger, string reason);
 }

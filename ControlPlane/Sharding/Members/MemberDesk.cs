@@ -73,11 +73,6 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         var state = fleet.State;
         var name = MemberRows.Name(state, node);
         var plan = queries.FillPlan(node);
-        if (plan.Moves.Count == 0 && HasReceivedReplicas(state, node))
-        {
-            return new Outcome(null, $"Nothing to move: {name} has received its share of the replicas.", name);
-        }
-
         if (plan.Moves.Count == 0)
         {
             return new Outcome("nothing-to-do", $"Nothing to move: {name} already has its share of replicas and leaders, is draining, or is down.", name);
@@ -168,15 +163,10 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
 
     private static NodeId IdOf(FleetState state, string name) => state.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id ?? default;
 
-    // A new node's plan brings its replicas. Scripts for version 0.4 ask for them after that plan, and expect success.
-    private static bool HasReceivedReplicas(FleetState state, NodeId node) =>
-        state.Find(node) is { IsServing: true } && !state.Draining.Contains(node) && state.ReplicaChanges.Any(change =>
-            change.Phase == ReplicaPhase.Done && change.Wanted.Length == change.Before.Length
-            && change.Wanted.Except(change.Before).Contains(node));
-
     private async Task<Outcome> DoneAsync(FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
-        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
+        var entry = new AuditEntry(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}");
+        await audit.AddOrDeferAsync(entry, cancellation);
         return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused the request.", subject);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class ActionList(
 {
     private const int MaxPlans = 5;
 
-    public IReadOnlyList<string> OpenIncidents => [.. incidents.Open?.Select(incident => incident.Title) ?? []];
+    public IReadOnlyList<Incident> OpenIncidents => incidents.Open ?? [];
 
     public async Task<IReadOnlyList<NeedsYou>> ReadAsync(CancellationToken cancellation)
     {

@@ -46,7 +46,8 @@ internal sealed class ClusterQueries(
     /// <inheritdoc/>
     public ClusterSummary Summary()
     {
-        var (state, health) = (fleet.State, monitor.Current);
+        var (state, incidents) = (fleet.State, actions.OpenIncidents);
+        var health = monitor.Current.With(incidents);
         var running = state.Migrations.Where(m => !m.Phase.IsEnded()).ToList();
 
         // What is retained or cleaned takes no turn any more, and what the limits leave no turn yet is only prepared.
@@ -78,7 +79,7 @@ internal sealed class ClusterQueries(
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
             Alerts = [.. state.Alerts, .. monitor.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
-            OpenIncidents = actions.OpenIncidents,
+            OpenIncidents = [.. incidents.Select(incident => incident.Title)],
             HasPeers = options.Peers.Length > 0,
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };

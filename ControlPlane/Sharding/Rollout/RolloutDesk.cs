@@ -114,7 +114,8 @@ internal sealed class RolloutDesk(IFleet fleet, PlanGates gates, AuditTrail audi
     private async Task<Outcome> DoneAsync(
         FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
-        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
+        var entry = new AuditEntry(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}");
+        await audit.AddOrDeferAsync(entry, cancellation);
         return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused the request.", subject);
     }
 }

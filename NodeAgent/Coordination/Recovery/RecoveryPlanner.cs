@@ -92,6 +92,9 @@ internal static class RecoveryPlanner
             HaltedBy = former.HaltedBy,
             HaltedAtMs = former.HaltedAtMs,
             LastRemoved = former.LastRemoved,
+
+            // A survivor's folder may hold libraries that it has not handed over yet.
+            Libraries = LibraryRules.AwaitImports(former.Libraries, genesis.Members),
             Level = MetaCommand.NewestLevel,
             AppliedIndex = start,
         };

@@ -8,7 +8,7 @@ namespace ShardConsole.NodeAgent.Coordination.Replicas;
 internal static class ReplicaPlacement
 {
     /// <summary>
-    /// Of the members that may take a replica: one whose zone no other replica of the group has, where there are zones; of those the one that will hold the fewest replicas
+    /// Of the members that may take a replica: one whose zone, or else host, no other replica of the group has; of those the one that will hold the fewest replicas
     /// when all that is under way has ended; of those the lowest id. The absent node: nobody can.
     /// </summary>
     /// <param name="state">Of the meta group.</param>
@@ -18,11 +18,11 @@ internal static class ReplicaPlacement
     public static NodeId Choose(MetaState state, GroupId group, NodeId leaving, Func<NodeId, bool> isAlive)
     {
         var held = state.ReplicasOf(group);
-        var zones = state.Members.Where(m => m.Id != leaving && held.Contains(m.Id) && m.Zone.Length > 0).Select(m => m.Zone).ToHashSet();
+        var zones = state.Members.Where(m => m.Id != leaving && held.Contains(m.Id)).Select(m => m.FailureDomain()).ToHashSet();
         var counts = Counts(state);
         return state.Members
             .Where(m => m.Id != leaving && !held.Contains(m.Id) && !state.Draining.Contains(m.Id) && isAlive(m.Id))
-            .OrderBy(m => zones.Contains(m.Zone) ? 1 : 0).ThenBy(m => counts.GetValueOrDefault(m.Id)).ThenBy(m => m.Id)
+            .OrderBy(m => zones.Contains(m.FailureDomain()) ? 1 : 0).ThenBy(m => counts.GetValueOrDefault(m.Id)).ThenBy(m => m.Id)
             .FirstOrDefault()?.Id ?? default;
     }
 
@@ -37,10 +37,10 @@ internal static class ReplicaPlacement
         var counts = Counts(state);
         while (wanted.Length < factor)
         {
-            var zones = state.Members.Where(m => wanted.Contains(m.Id) && m.Zone.Length > 0).Select(m => m.Zone).ToHashSet();
+            var zones = state.Members.Where(m => wanted.Contains(m.Id)).Select(m => m.FailureDomain()).ToHashSet();
             var next = state.Members
                 .Where(m => !wanted.Contains(m.Id) && !state.Draining.Contains(m.Id) && isAlive(m.Id))
-                .OrderBy(m => zones.Contains(m.Zone) ? 1 : 0).ThenBy(m => m.Id != favoured).ThenBy(m => counts.GetValueOrDefault(m.Id) + chosen.GetValueOrDefault(m.Id)).ThenBy(m => m.Id).FirstOrDefault();
+                .OrderBy(m => zones.Contains(m.FailureDomain()) ? 1 : 0).ThenBy(m => m.Id != favoured).ThenBy(m => counts.GetValueOrDefault(m.Id) + chosen.GetValueOrDefault(m.Id)).ThenBy(m => m.Id).FirstOrDefault();
             if (next is null)
             {
                 break;

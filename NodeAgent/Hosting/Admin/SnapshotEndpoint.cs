@@ -1,6 +1,8 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Mvc;
+using ShardConsole.NodeAgent.Redis.Commands.Functions;
 using ShardConsole.NodeAgent.Replication.Groups;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.Shared.Backup;
 using ShardConsole.Shared.Cluster;
 
@@ -11,7 +13,8 @@ internal static class SnapshotEndpoint
 {
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(5);
 
-    public static async Task<IResult> StreamAsync(string shard, HttpContext context, [FromServices] INodeView view)
+    public static async Task<IResult> StreamAsync(
+        string shard, HttpContext context, [FromServices] INodeView view, [FromServices] LibraryCache libraries)
     {
         if (!ShardId.TryParse(shard, out var id))
         {
@@ -32,10 +35,19 @@ internal static class SnapshotEndpoint
 
         using (snapshot)
         {
+            // Exactly one part of a backup has segment 0. Below the level, only a node's own file can hold libraries.
+            var hasLibraries = snapshot.Part.Segments.Contains(0);
+            if (hasLibraries && await libraries.ConfirmAsync() is not null && view.CommandLevel >= LibraryCommand.FirstLevel)
+            {
+                const string NoLibraries = "The function libraries cannot be read. Bring a majority of the meta group's replicas back.";
+                return Results.Problem(NoLibraries, statusCode: StatusCodes.Status409Conflict);
+            }
+
+            var saved = hasLibraries ? libraries.Current.Set : LibrarySet.Empty;
             context.Response.ContentType = "application/octet-stream";
             try
             {
-                await SendAsync(snapshot, new FrameWriter(context.Response.Body), context.RequestAborted);
+                await SendAsync(snapshot, saved, new FrameWriter(context.Response.Body), context.RequestAborted);
             }
             catch (OperationCanceledException)
             {
@@ -71,7 +83,7 @@ internal static class SnapshotEndpoint
         return await begun.Task;
     }
 
-    private static async Task SendAsync(ShardSnapshot snapshot, FrameWriter writer, CancellationToken cancellation)
+    private static async Task SendAsync(ShardSnapshot snapshot, LibrarySet libraries, FrameWriter writer, CancellationToken cancellation)
     {
         // A write may complete on a socket thread, where scanning and hashing would delay clients.
         const ConfigureAwaitOptions OnThreadPool = ConfigureAwaitOptions.ForceYielding;
@@ -79,6 +91,12 @@ internal static class SnapshotEndpoint
         try
         {
             await writer.WriteJsonAsync(FrameKind.Part, snapshot.Part, cancellation);
+            foreach (var library in libraries.All)
+            {
+                await Task.CompletedTask.ConfigureAwait(OnThreadPool);
+                await writer.WriteAsync(FrameKind.Library, library.Code, cancellation);
+            }
+
             while (true)
             {
                 await Task.CompletedTask.ConfigureAwait(OnThreadPool);

@@ -16,7 +16,7 @@ internal static class InspectionCommands
         Inspecting the data folder of a stopped node:
           verify FOLDER   checks every checksum, log and checkpoint: exit code 0 intact, 1 damaged, 2 not checked
           dump FOLDER     prints the segments and keys with their digests, to be compared between replicas
-          export FOLDER   prints the keys as commands for redis-cli --pipe
+          export FOLDER…  prints the keys as commands for redis-cli --pipe, from each shard's newest replica in these folders
           failpoints      lists the points at which SHARDCONSOLE_FAILPOINT injects faults, for tests
         Recovering a cluster that has permanently lost most of its nodes:
           recover FOLDER…  reports what the survivors' folders hold and what may be lost; see recover --help
@@ -40,8 +40,9 @@ internal static class InspectionCommands
                     return VerifyCommand.Run(data, output);
                 case ["dump", var data]:
                     return DumpCommand.Run(data, new CommandExecutor(CommandTable.Default), output);
-                case ["export", var data]:
-                    return ExportCommand.Run(data, new CommandExecutor(CommandTable.Default), RespExport.OpenStandardOutput(), errors);
+                case ["export", _, ..]:
+                    return ExportCommand.Run(
+                        arguments[1..], new CommandExecutor(CommandTable.Default), RespExport.OpenStandardOutput(), errors);
                 case ["failpoints"]:
                     output.WriteLine("SHARDCONSOLE_FAILPOINT=point[@n|@n-|@n-m]:kill|error|full|lose|sleep=ms, several separated by commas; n counts the hits of the point from 1.");
                     foreach (var (point, about) in FailpointList.All)
@@ -55,7 +56,9 @@ internal static class InspectionCommands
                     output.WriteLine(JoinToken.Issue(key.Bytes.Span, RandomNumberGenerator.GetBytes(JoinToken.IdBytes), TimeProvider.System.GetUtcNow() + JoinToken.UsualLife).Text);
                     return 0;
                 case ["verify" or "dump" or "export" or "failpoints" or "join-token", ..]:
-                    errors.WriteLine("Usage: shardconsole node verify FOLDER | dump FOLDER | export FOLDER | failpoints | join-token FILE. FOLDER is the data folder of a stopped node, and FILE holds the cluster key.");
+                    errors.WriteLine(
+                        "Usage: shardconsole node verify FOLDER | dump FOLDER | export FOLDER… | failpoints | join-token FILE. "
+                        + "FOLDER is the data folder of a stopped node, and FILE holds the cluster key.");
                     return Wrong;
                 default:
                     return null;

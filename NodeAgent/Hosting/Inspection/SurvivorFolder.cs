@@ -27,6 +27,32 @@ internal sealed class SurvivorFolder(string path, ICommandExecutor executor) : I
     private Genesis Genesis => GenesisStore.Read(Store)
         ?? throw new StartupException($"{path} belongs to no cluster. Name the data folder of a member.");
 
+    /// <summary>Surveys the folders, in their order.</summary>
+    /// <exception cref="StartupException">They are not of different nodes of one cluster.</exception>
+    public static List<Survivor> SurveyAll(IReadOnlyList<SurvivorFolder> folders)
+    {
+        var survivors = new List<Survivor>();
+        foreach (var folder in folders)
+        {
+            var survivor = folder.Survey();
+            if (survivors.FindIndex(s => s.Id == survivor.Id) is >= 0 and var twin)
+            {
+                throw new StartupException($"{folders[twin].Path} and {folder.Path} are both of node {survivor.Id}. Name only the newer.");
+            }
+
+            if (survivors is [{ Genesis.ClusterId: var cluster }, ..] && cluster != survivor.Genesis.ClusterId)
+            {
+                throw new StartupException(
+                    $"{folders[0].Path} is of cluster {cluster}, {folder.Path} of {survivor.Genesis.ClusterId}. "
+                    + "Name folders of one cluster.");
+            }
+
+            survivors.Add(survivor);
+        }
+
+        return survivors;
+    }
+
     /// <summary>Replays every replica once to see what it holds.</summary>
     /// <exception cref="StartupException">The store cannot be opened or belongs to no cluster.</exception>
     public Survivor Survey()

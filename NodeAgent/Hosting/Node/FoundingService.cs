@@ -94,7 +94,7 @@ internal sealed partial class FoundingService(
     private void OnQuestion(NodeId from, ReadOnlySpan<byte> body)
     {
         var mayFound = host.Genesis is null && (options.FoundWhenEnrolled == 0 || from.CompareTo(hub.Self) < 0);
-        hub.Send(from, PeerLane.Control, PeerFrameKind.FoundingAnswer, FoundingConsent.Answer(body, mayFound));
+        hub.Send(from, PeerLane.Control, PeerFrameKind.FoundingAnswer, FoundingConsent.Answer(mayFound));
     }
 
     private void OnConsent(NodeId from, ReadOnlySpan<byte> body)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
@@ -50,6 +51,8 @@ internal sealed record NodeFlag(string Flag, string Setting, string Description,
         Text("--tls-key", "TlsKey", "PEM file with the certificate's key, not encrypted", (o, v) => o.TlsKey = v),
         Text("--tls-ca", "TlsCa", "PEM file with the CA of all node certificates; turns on TLS on the peer and admin ports", (o, v) => o.TlsCa = v),
         Text("--password", "Password", "Password for AUTH. Prefer the variable: other users can read a command line", (o, v) => o.Password = v),
+        Text("--insecure", "Insecure", "Risks to accept beyond loopback, separated by commas: clear-text, no-password",
+            (o, v) => o.Insecure = o.Insecure.Length > 0 ? $"{o.Insecure},{v}" : v) with { Many = true },
         Whole("--tick-ms", "TickMs", "Length of a Raft tick, 10..1000", (o, v) => o.TickMs = v),
         Whole("--election-ticks", "ElectionTicks", "Minimum election timeout, 5..100", (o, v) => o.ElectionTicks = v),
         Whole("--drain-ms", "DrainMs", "Time that a stopping node gets to transfer leadership and send replies, 0..60000", (o, v) => o.DrainMs = v),
@@ -62,7 +65,7 @@ internal sealed record NodeFlag(string Flag, string Setting, string Description,
     ];
 
     /// <summary>"SHARDCONSOLE_CLIENT_PORT".</summary>
-    public string Variable => "SHARDCONSOLE_" + Flag[2..].Replace('-', '_').ToUpperInvariant();
+    public string Variable => OwnVariables.Prefix + Flag[2..].Replace('-', '_').ToUpperInvariant();
 
     /// <summary>The value that applies when the option is not set; empty if there is none.</summary>
     public string Default => typeof(NodeOptions).GetProperty(Setting)?.GetValue(new NodeOptions()) is IConvertible value

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ShardConsole.NodeAgent.Coordination.Replicas;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.Store;
@@ -119,16 +118,28 @@ internal sealed partial class NodeHost
             return false;
         }
 
+        Unhost(replica);
+        Delete(group, replica.Log.InitialHardState);
+        return true;
+    }
+
+    private void Unhost(GroupReplica replica)
+    {
         snapshotSender.Forget(replica);
         Loop.Remove(replica);
         Migrations?.Detach(replica);
-        snapshotReceiver.Forget(group);
+        snapshotReceiver.Forget(replica.Id);
         (meta, shards) = (replica == meta ? null : meta, [.. shards.Where(s => s != replica)]);
         knowledge.Host(meta, shards);
         replica.Close();
         knowledge.SignalChange();
-        Delete(group, replica.Log.InitialHardState);
-        return true;
+    }
+
+    private void Quarantine(GroupReplica replica, string reason)
+    {
+        damaged = damaged.SetItem(replica.Id, reason);
+        Unhost(replica);
+        Damaged(log, reason);
     }
 
     private GroupReplica? OpenOrQuarantine(Genesis founded, GroupId group, ulong votesFrom)
@@ -137,25 +148,6 @@ internal sealed partial class NodeHost
         var replica = opener.Open(founded, group, votesFrom, found);
         damaged = replica is null ? damaged.SetItem(group, $"The replica of {found.FirstOrDefault($"{group}")} {WhatNow}") : damaged;
         return replica;
-    }
-
-    /// <summary>
-    /// Of a folder that is older than the node's last run: where others can decide without this copy, it may have helped to decide what it does not know any more, and could help to
-    /// decide otherwise now. It counts as damaged, and comes again from them. With fewer replicas nothing can be decided without it, so nothing can be decided otherwise.
-    /// </summary>
-    private bool IsForgetful(Genesis founded, GroupReplica replica)
-    {
-        // One that has fewer voters than the cluster wants was caught while it got them: it would decide alone.
-        var voters = replica.Core.Configuration.Voters.Count;
-        if (voters < ReplicaRepair.FewestReplicas && (replica.Id == GroupId.Meta || voters >= founded.ReplicationFactor))
-        {
-            OldCopy(log, replica.Id);
-            return false;
-        }
-
-        replica.Close();
-        damaged = damaged.SetItem(replica.Id, $"The replica of {replica.Id} is older than in this node's last run: the data folder was restored from a backup. {WhatNow}");
-        return true;
     }
 
     /// <param name="last">Term and vote of the copy; none where they cannot be read.</param>
@@ -186,9 +178,6 @@ internal sealed partial class NodeHost
         knowledge.Host(meta, shards);
         knowledge.SignalChange();
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} resumes from a data folder that is older than this node's last run; later writes are lost unless another replica has them")]
-    private static partial void OldCopy(ILogger logger, GroupId group);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Opened a replica of group {Group} for replica change {Change}")]
     private static partial void Opened(ILogger logger, GroupId group, ulong change);

@@ -34,24 +34,24 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     private readonly SnapshotSender snapshotSender;
     private readonly SnapshotReceiver snapshotReceiver;
     private readonly ILogger<NodeHost> log;
-    private readonly bool isOld;
+    private readonly OldFolderGuard oldFolder;
     private readonly List<string> problems = [];
     private volatile Genesis? genesis;
     private volatile MetaReplica? meta;
     private volatile IReadOnlyList<ShardReplica> shards = [];
+    private volatile bool holdsLostWrites;
 
-    /// <param name="isOld">The data folder is known to be older than the node's last run.</param>
     public NodeHost(
         NodeOptions options, NodeStore store, ClusterKnowledge knowledge, IMembership membership, PeerHub hub, ILoadRecorder load, ICommandExecutor executor,
-        ClusterClock time, ILogger<NodeHost> log, bool isOld = false)
+        ClusterClock time, ILogger<NodeHost> log, LifeMark life)
     {
-        this.isOld = isOld;
         (this.options, this.store, this.knowledge, this.membership, this.hub, this.log) = (options, store, knowledge, membership, hub, log);
         var loopOptions = new RaftLoopOptions { TickMs = options.TickMs, ElectionTicks = options.ElectionTicks };
         writer = new StoreWriter(store, loopOptions, load.Work, time);
         services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes) { Clock = time };
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
         stalls = new StallWatch(Loop, options.TickMs, () => Broadcast(PeerFrameKind.Stalled));
+        oldFolder = new OldFolderGuard(life, knowledge, Loop, log);
         opener = new GroupOpener(store, Loop, services, store.Identity.Node);
         snapshotSender = new SnapshotSender(
             hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
@@ -103,6 +103,9 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <summary>The cluster no longer lists this node.</summary>
     public bool HasLeft => knowledge.Map.Epoch > 1 && !knowledge.Members.ContainsKey(knowledge.Self);
 
+    /// <summary>This node has stopped, because it holds acknowledged writes that the other replicas have lost.</summary>
+    public bool HoldsLostWrites => holdsLostWrites;
+
     /// <summary>The data folder already belonged to a cluster at the start.</summary>
     public bool WasRestarted { get; private set; }
 
@@ -112,20 +115,22 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <summary>Opens what the store holds and starts the threads.</summary>
     public void Start()
     {
-        hub.Handle(PeerFrameKind.Raft, (_, frame) => Loop.Receive(frame));
+        hub.Handle(PeerFrameKind.Raft, OnRaftFrame);
         hub.Handle(PeerFrameKind.Stalled, (from, _) => Loop.ReportStall(from));
         hub.Handle(PeerFrameKind.DiskImpaired, (from, _) => Loop.Post(() => services.PeerDisks.Warn(from, Loop.Now)));
         hub.Handle(PeerFrameKind.SnapshotPiece, OnSnapshotPiece);
         hub.Handle(PeerFrameKind.SnapshotAnswer, OnSnapshotAnswer);
         hub.ConnectionLost += OnConnectionLost;
+        var age = oldFolder.Start();
         if (GenesisStore.Read(store) is { } known)
         {
             WasRestarted = true;
-            StartGroups(known, fresh: false);
+            StartGroups(known, fresh: false, isOld: age == FolderAge.Old);
             Replay();
         }
 
         writer.Start(Loop.Persisted);
+        Loop.Ticked += _ => oldFolder.Tick(genesis, !damaged.IsEmpty, Quarantine);
         Loop.Ticked += snapshotSender.Tick;
         Loop.Ticked += snapshotReceiver.Tick;
         Loop.Ticked += _ => services.Load.Work.CountWritePath();
@@ -223,13 +228,23 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
     private bool founding;
 
-    private void StartGroups(Genesis known, bool fresh)
+    private void StartGroups(Genesis known, bool fresh, bool isOld = false)
     {
         genesis = known;
         knowledge.Learn(MetaReplica.ToClusterState(MetaState.Empty with { Genesis = known, Map = known.Map, Members = known.Members, Level = known.CommandLevel ?? 1 }, default));
         membership.SetClusterId(known.ClusterId);
         hosted = HostedStore.Read(store) ?? HostedGroups.Founded(opener.Founded(known));
-        var opened = hosted.Held.Select(g => OpenOrQuarantine(known, g.Key, g.Value.VotesFrom)).OfType<GroupReplica>().Where(r => !isOld || fresh || !IsForgetful(known, r)).ToList();
+        var opened = hosted.Held.Select(g => OpenOrQuarantine(known, g.Key, g.Value.VotesFrom)).OfType<GroupReplica>().ToList();
+        foreach (var replica in opened.ToList())
+        {
+            if (isOld && oldFolder.WhyOutdated(known, replica) is { } reason)
+            {
+                damaged = damaged.SetItem(replica.Id, reason);
+                replica.Close();
+                opened.Remove(replica);
+            }
+        }
+
         meta = opened.OfType<MetaReplica>().FirstOrDefault();
         shards = [.. opened.OfType<ShardReplica>()];
         meta?.Publish();
@@ -272,8 +287,21 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         }
     }
 
+    private void OnRaftFrame(NodeId from, ReadOnlySpan<byte> frame)
+    {
+        if (oldFolder.AdmitsMessages)
+        {
+            Loop.Receive(frame);
+        }
+    }
+
     private void OnSnapshotPiece(NodeId from, ReadOnlySpan<byte> body)
     {
+        if (!oldFolder.AdmitsMessages)
+        {
+            return;
+        }
+
         var copy = RentedBytes.CopyOf(body);
         Loop.Post(() =>
         {
@@ -296,19 +324,35 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
     private void OnLoopFailed(Exception failure)
     {
-        problems.Insert(0, $"Raft has stopped on this node: {failure.Message} The data folder is left untouched.");
+        var holder = new NodeId((failure as RaftInvariantException)?.HeldBy ?? 0);
+        var cause = $"{failure.Message} The data folder is left untouched.";
+        if (holder == knowledge.Self)
+        {
+            holdsLostWrites = true;
+            cause = DivergenceFence.Set(options.Data, options.Name);
+        }
+        else if (!holder.IsNone)
+        {
+            var name = knowledge.NameOf(holder);
+            cause = $"{name} has acknowledged writes that this node has lost, so a node was started from an old copy of its data "
+                + $"folder. Keep the folder of {name}. If that node serves, start this one with an empty folder.";
+        }
+
+        problems.Insert(0, $"Raft has stopped on this node: {cause}");
+
         // First of all: who asked meanwhile would be sent to a loop that hears nobody, and others would go on being told that this node leads.
         (meta, shards) = (null, []);
         knowledge.Host(null, []);
-        Stopped(log, failure);
+        Stopped(log, failure, cause);
         knowledge.SignalChange();
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Cluster {ClusterId}: {Shards} shards on this node ({How}, boot {Boot})")]
     private static partial void Started(ILogger logger, string clusterId, int shards, string how, ulong boot);
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Raft has stopped on this node; it no longer votes or acknowledges writes")]
-    private static partial void Stopped(ILogger logger, Exception failure);
+    [LoggerMessage(Level = LogLevel.Critical,
+        Message = "Raft has stopped on this node; it no longer votes or acknowledges writes. {Cause}")]
+    private static partial void Stopped(ILogger logger, Exception failure, string cause);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Problem}")]
     private static partial void Damaged(ILogger logger, string problem);

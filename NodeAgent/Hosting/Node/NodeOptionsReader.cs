@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
@@ -60,7 +61,7 @@ internal static class NodeOptionsReader
 
     private static (string From, List<string> Values) Below(NodeFlag flag, Func<string, string?> environment, IConfiguration? settings)
     {
-        if (environment(flag.Variable) is { Length: > 0 } variable)
+        if (environment(flag.Variable) is { Length: > 0 } variable && !ServiceLinks.Contains(flag.Variable, variable))
         {
             return (flag.Variable, flag.Many ? [.. variable.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)] : [variable]);
         }

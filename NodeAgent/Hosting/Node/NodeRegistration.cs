@@ -53,7 +53,7 @@ internal static class NodeRegistration
         .AddSingleton(p => new NodeHost(
             options, store, p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<PeerHub>(),
             p.GetRequiredService<ILoadRecorder>(), p.GetRequiredService<ICommandExecutor>(), p.GetRequiredService<ClusterClock>(), p.GetRequiredService<ILogger<NodeHost>>(),
-            p.GetRequiredService<LifeMark>().IsOld))
+            p.GetRequiredService<LifeMark>()))
         .AddSingleton<AccountReader>().AddSingleton<IStatusSource, NodeStatusSource>()
         .AddSingleton<IAdminBackend>(p => new AdminBackend(
             p.GetRequiredService<NodeHost>(), p.GetRequiredService<NodeHealthMonitor>(), p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<IStatusSource>(),
@@ -69,6 +69,7 @@ internal static class NodeRegistration
         .AddHostedService<ArenaTrimmer>()
         .AddCapacityMeter()
         .AddEviction()
+        .AddLibraries(options.Data)
         .AddHostedService<CompilerThreads>()
         .AddHostedService<HandOver>();
 
@@ -100,6 +101,7 @@ internal static class NodeRegistration
         }
 
         services.StartEviction();
+        services.StartLibraries();
         host.Start();
     }
 }

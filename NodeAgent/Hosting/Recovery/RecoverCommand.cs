@@ -92,7 +92,7 @@ internal static class RecoverCommand
 
     private static void Run(List<SurvivorFolder> folders, string? target, TextWriter output)
     {
-        var survivors = Survey(folders);
+        var survivors = SurvivorFolder.SurveyAll(folders);
         var ids = survivors.Select(_ => new NodeId(1 + (Random64() % (ulong.MaxValue / 2)))).ToList();
         var plan = RecoveryPlanner.Plan(survivors, ids, (uint)Random64());
         RecoveryReport.Write(plan, folders.SelectMany(f => f.Damages), output);
@@ -126,30 +126,6 @@ internal static class RecoverCommand
         }
 
         output.WriteLine("Then start new nodes with empty folders. Until they have joined, shards may have only one replica.");
-    }
-
-    private static List<Survivor> Survey(List<SurvivorFolder> folders)
-    {
-        var survivors = new List<Survivor>();
-        foreach (var folder in folders)
-        {
-            var survivor = folder.Survey();
-            if (survivors.FindIndex(s => s.Id == survivor.Id) is >= 0 and var twin)
-            {
-                throw new StartupException($"{folders[twin].Path} and {folder.Path} are both of node {survivor.Id}. Name only the newer.");
-            }
-
-            if (survivors is [{ Genesis.ClusterId: var cluster }, ..] && cluster != survivor.Genesis.ClusterId)
-            {
-                throw new StartupException(
-                    $"{folders[0].Path} is of cluster {cluster}, {folder.Path} of {survivor.Genesis.ClusterId}. "
-                    + "Name folders of one cluster.");
-            }
-
-            survivors.Add(survivor);
-        }
-
-        return survivors;
     }
 
     private static string Unfinished(string folder) => folder + "+unfinished";

@@ -2,6 +2,7 @@ using ShardConsole.NodeAgent.Coordination.Recovery;
 using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Redis.Commands.Functions;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
@@ -44,6 +45,7 @@ internal static class RecoveredFolder
         batch.SetClusterId(plan.Genesis.ClusterId);
         batch.SetRecord(GenesisStore.Place, GenesisStore.Encode(plan.Genesis));
         Commit(store, batch);
+        new LibraryFile(source.Path).CopyTo(folder);
 
         var key = new NodeOptions { Data = source.Path }.ClusterKeyPath;
         if (ClusterKey.Exists(key))

@@ -7,11 +7,11 @@ namespace ShardConsole.NodeAgent.Membership.Core;
 /// Who is a member and in which state, by the rules of SWIM (Das, Gupta, Motivala, section 4.2): of two things said of a member the one with the higher incarnation
 /// counts, at the same incarnation Dead over Suspect over Alive; only the member itself raises its incarnation. Everything new is passed on.
 /// </summary>
-internal sealed class MemberTable(SwimOptions options, NodeMeta self, ulong incarnation, RumourQueue rumours, LocalHealth health)
+internal sealed class MemberTable(
+    SwimOptions options, NodeMeta self, ulong incarnation, ulong firstVersion, RumourQueue rumours, LocalHealth health)
 {
     private readonly Dictionary<NodeId, MemberEntry> others = [];
     private readonly MemberNews news = new();
-    private readonly ulong firstVersion = incarnation;
 
     // When the first suspicion or memory runs out; null: not known since something changed. Looked at with every turn, so it is not sought through all members each time.
     private long? dueAt;
@@ -26,7 +26,7 @@ internal sealed class MemberTable(SwimOptions options, NodeMeta self, ulong inca
     /// <summary>This node's payload.</summary>
     public NodeGossip Gossip { get; private set; } = NodeGossip.Empty;
 
-    /// <summary>Version of the payload; 0 before the first. Begins at the first incarnation, so that it rises over restarts.</summary>
+    /// <summary>Version of the payload; 0 before the first. Begins at the time of the start, so that it rises over restarts.</summary>
     public ulong GossipVersion { get; private set; }
 
     /// <summary>This node has said good-bye: it refutes nothing any more.</summary>

@@ -34,17 +34,20 @@ internal sealed class SwimCore
 
     /// <param name="options">Times and limits.</param>
     /// <param name="self">This node.</param>
-    /// <param name="incarnation">Higher than at any earlier start of the same node: its start in Unix milliseconds.</param>
+    /// <param name="incarnation">Higher than at any earlier start of the same node.</param>
     /// <param name="seeds">Addresses to try; this node's own one is left out.</param>
     /// <param name="random">Order of probes, targets of gossip.</param>
     /// <param name="now">Microseconds.</param>
-    public SwimCore(SwimOptions options, NodeMeta self, ulong incarnation, IEnumerable<GossipAddress> seeds, Random random, long now)
+    /// <param name="startUnixMs">The least version of its payloads, which have to rise over restarts.</param>
+    public SwimCore(
+        SwimOptions options, NodeMeta self, ulong incarnation, IEnumerable<GossipAddress> seeds, Random random, long now,
+        ulong startUnixMs = 0)
     {
         this.options = options;
         this.random = random;
         rumours = new RumourQueue(options);
         health = new LocalHealth(options.MaxHealth);
-        table = new MemberTable(options, self, incarnation, rumours, health);
+        table = new MemberTable(options, self, incarnation, Math.Max(incarnation, startUnixMs), rumours, health);
         prober = new Prober(options, table, health, random, Send);
         clusterTag = ClusterTags.Of(self.ClusterId);
         nextPushPullAt = now + (long)(random.NextDouble() * options.PushPullMs * 1000);

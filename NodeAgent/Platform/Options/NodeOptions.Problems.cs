@@ -12,7 +12,7 @@ internal sealed partial class NodeOptions
 
     /// <summary>All that is wrong with these options, one sentence each that names the flag, the value and the limit; empty when they can be used.</summary>
     public IEnumerable<string> Problems() => [.. NameProblems(), .. AddressProblems(), .. TlsProblems(), .. ClusterProblems(), .. RangeProblems(),
-        .. EvictionPolicy.Problems("--max-memory-policy", MaxMemoryPolicy)];
+        .. EvictionPolicy.Problems("--max-memory-policy", MaxMemoryPolicy), .. Shared.Security.Insecure.Problems(Insecure)];
 
     private IEnumerable<string> NameProblems()
     {

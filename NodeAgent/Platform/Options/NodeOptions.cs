@@ -127,6 +127,9 @@ internal sealed partial class NodeOptions
     /// <summary>Password that clients must AUTH with; empty for none.</summary>
     public string Password { get; set; } = "";
 
+    /// <summary>Comma-separated risks that the operator accepts: "clear-text", "no-password".</summary>
+    public string Insecure { get; set; } = "";
+
     /// <summary>Length of one Raft tick, milliseconds, 10..1000. A heartbeat is sent every third tick.</summary>
     public int TickMs { get; set; } = 100;
 

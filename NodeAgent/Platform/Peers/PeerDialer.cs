@@ -87,7 +87,7 @@ internal sealed class PeerDialer(
             return plain;
         }
 
-        var tls = new SslStream(plain, leaveInnerStreamOpen: false, (_, certificate, chain, _) => trust.Require(certificate, chain));
+        var tls = new SslStream(plain, leaveInnerStreamOpen: false, trust.RequireHost);
         try
         {
             await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = address.Host }, cancellation);

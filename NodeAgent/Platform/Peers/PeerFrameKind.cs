@@ -56,6 +56,12 @@ internal enum PeerFrameKind : byte
     /// <summary>The script, or that the sender lacks it.</summary>
     ScriptResponse = 32,
 
+    /// <summary>Reads or changes the function libraries at the meta group's leader.</summary>
+    LibraryRequest = 33,
+
+    /// <summary>The outcome, and the libraries if the requester's copy is outdated.</summary>
+    LibraryResponse = 34,
+
     /// <summary>Asks a leader to evict keys, or how cold they are.</summary>
     EvictionRequest = 40,
 
@@ -84,7 +90,7 @@ internal enum PeerLane : byte
     /// </summary>
     PubSub = 2,
 
-    /// <summary>Script lookups, opened by the first one. It works like <see cref="PubSub"/>, but never waits behind messages.</summary>
+    /// <summary>Scripts and function libraries. It works like <see cref="PubSub"/>, but never waits behind messages.</summary>
     Scripts = 3,
 }
 

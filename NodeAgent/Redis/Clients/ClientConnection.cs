@@ -241,10 +241,36 @@ internal sealed class ClientConnection
 
                 return true;
             }
+
+            if (!gone.IsCancellationRequested)
+            {
+                await CloseIfBlockedAsync(late);
+            }
         }
 
         await late;
         return false;
+    }
+
+    /// <summary>
+    /// With its buffer full, the connection cannot read on, and would miss a disconnect: an element would go to a client that has left.
+    /// So a call that has to wait ends the connection, as Redis does at its query buffer limit. One that finds its element goes on.
+    /// </summary>
+    private async Task CloseIfBlockedAsync(Task late)
+    {
+        var blocked = session.WhenBlocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Interlocked.MemoryBarrier();
+        if (session.Unblock is null)
+        {
+            await Task.WhenAny(late, blocked.Task);
+        }
+
+        session.WhenBlocked = null;
+        if (!late.IsCompleted)
+        {
+            commands.Stop();
+            gone.Cancel();
+        }
     }
 
     /// <summary>Ends a blocking call. As in Redis, the commands behind one that has blocked are not executed.</summary>

@@ -41,7 +41,7 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
         IsOffloaded = false;
         Spec = services.Commands.Find(args);
         Refusal = Check(args);
-        if (Refusal is not null || Spec!.Fetch?.Invoke(services, args) is not { IsCompleted: false } fetching)
+        if (Refusal is not null || Fetch(args) is not { IsCompleted: false } fetching)
         {
             return ClientStep.Next;
         }
@@ -49,6 +49,10 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
         Fetching = fetching;
         return ClientStep.Fetch;
     }
+
+    private Task? Fetch(CommandArgs args) => Spec!.ReadsLibraries ? ConfirmLibrariesAsync() : Spec.Fetch?.Invoke(services, args);
+
+    private async Task ConfirmLibrariesAsync() => Refusal = await services.Libraries.ConfirmAsync();
 
     private string? Check(CommandArgs args)
     {

@@ -70,7 +70,7 @@ internal sealed class ClientServices(
     /// <summary>Fetches missing scripts from the other members. Set before the first client connects.</summary>
     public Scripts.ScriptExchange? ScriptExchange { get; set; }
 
-    public Functions.LibraryStore Libraries { get; } = new(facts.DataFolder);
+    public Functions.LibraryCache Libraries { get; } = new(view, clock);
 
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();

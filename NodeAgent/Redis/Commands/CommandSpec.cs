@@ -103,6 +103,9 @@ internal sealed class CommandSpec
     /// <summary>Runs before a client's call is executed, or queued by MULTI. The connection waits for it, but no segment does.</summary>
     public FetchForCommand? Fetch { get; init; }
 
+    /// <summary>Whether a call reads the function libraries. Like <see cref="Fetch"/>, it first waits until they are confirmed.</summary>
+    public bool ReadsLibraries { get; init; }
+
     /// <summary>Executes a call that a client sends directly. Transactions and scripts use the row's other handler.</summary>
     public LateCommand? Late { get; init; }
 

@@ -31,7 +31,36 @@ internal static class KeyspaceFlush
             return Replies.LeaderChanged;
         }
 
-        return await FlushAsync(view, shards.Leading.Select(l => l.Replica), hold);
+        var leading = shards.Leading.Select(l => l.Replica).ToList();
+        if (leading.Exists(replica => HasJustLostSegment(replica, services)))
+        {
+            return Replies.SegmentMoved;
+        }
+
+        if (await FlushAsync(view, leading, hold) is { } error)
+        {
+            return error;
+        }
+
+        return leading.Exists(replica => HasJustLostSegment(replica, services)) ? Replies.MovedDuringFlush : null;
+    }
+
+    /// <summary>The client may have flushed the segment's new owner before it arrived there, and then no node would clear it.</summary>
+    private static bool HasJustLostSegment(IShardReplica replica, ClientServices services)
+    {
+        for (var number = 0; number < services.View.Map.SegmentCount; number++)
+        {
+            var segment = replica.Segment(new SegmentId((ushort)number));
+            lock (replica.Gate(segment.Id))
+            {
+                if (segment.LeftAt is { } leftAt && services.Clock.GetElapsedTime(leftAt) < services.Options.FlushSettleTime)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Null: the time of holding is over, and nobody is known to lead some shard with a replica here.</summary>
@@ -110,7 +139,8 @@ internal static class KeyspaceFlush
             var segment = replica.Segment(new SegmentId((ushort)number));
             lock (replica.Gate(segment.Id))
             {
-                if (LedSegments.IsChangingOwner(segment, replica.Shard))
+                // The source may have given up a complete copy long before this replica learns of it.
+                if (LedSegments.IsChangingOwner(segment, replica.Shard) || segment is { State: SegmentState.Importing, Ready: true })
                 {
                     return false;
                 }

@@ -71,6 +71,9 @@ internal sealed class ClientSession(long id, string address, string localAddress
     /// </summary>
     public Func<bool, bool>? Unblock { get; set; }
 
+    /// <summary>Completed after <see cref="Unblock"/> was set. Null unless the connection waits for that.</summary>
+    public TaskCompletionSource? WhenBlocked { get; set; }
+
     public bool IsSubscribed => Subscriptions != default;
 
     /// <summary>Set while the client is a monitor.</summary>

@@ -23,6 +23,9 @@ internal static class Replies
     public const string NoMap = "CLUSTERDOWN Hash slot not served";
     public const string NoLeader = "CLUSTERDOWN The cluster is down";
     public const string LeaderChanged = "CLUSTERDOWN A shard has just changed its leader; nothing was flushed on this node, resend the command to all nodes";
+    public const string SegmentMoved =
+        "CLUSTERDOWN A segment has just moved; nothing was flushed on this node, resend the command to all nodes";
+    public const string MovedDuringFlush = "UNKNOWN a segment moved while this node was flushed; resend the command to all nodes";
     public const string TryAgain = "TRYAGAIN The slot is being migrated; the command was not executed";
     public const string Busy = "TRYAGAIN The shard has too many commands in flight; the command was not executed";
     public const string StorageFailed = "MISCONF Errors writing to disk: commands that may modify the data set are disabled on this node; the command was not executed";

@@ -23,9 +23,6 @@ internal sealed partial class MigrationDriver(
     // Longer than a wave of cut-overs takes: a segment that stays closed because its target is away must not hold all others.
     private const int HoldCopyMs = 50;
 
-    // Older nodes leave lightly loaded segments out of their gossip, and would seem idle.
-    private const int IdleGossipLevel = 7;
-
     private readonly Dictionary<GroupId, ShardLeading> shards = [];
     private readonly CopyPace pace = new();
     private readonly CopyWindow window = new(options.NodeWindowBytes);
@@ -152,7 +149,7 @@ internal sealed partial class MigrationDriver(
     private void SizeWindow(long now)
     {
         var migrates = host.Meta is { Machine.State.Migrations.IsEmpty: false } || shards.Values.Any(s => s.Streams);
-        IsIdle = migrates && knowledge.CommandLevel >= IdleGossipLevel && load().Last.CommandsPerSecond == 0
+        IsIdle = migrates && load().Last.CommandsPerSecond == 0
             && membership.View.Members.Values.All(m => !m.IsReachable || m.Gossip.Hottest.IsEmpty);
         window.Update(now, Budget.Taken - Budget.UnderWay, IsIdle);
         Budget.WindowBytes = window.Bytes;

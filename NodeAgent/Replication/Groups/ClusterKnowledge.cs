@@ -59,6 +59,9 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
     public IReadOnlyList<(NodeId Node, long SendBufferBytes, long ConnectedSinceMs)> Links =>
         [.. (hub?.Links ?? []).Where(l => l.Link.ConnectedSinceMs != 0).Select(l => (l.Peer, l.Link.QueuedBytes, l.Link.ConnectedSinceMs))];
 
+    /// <summary>A member's name, or the id of a node that is not a member.</summary>
+    public string NameOf(NodeId node) => Members.GetValueOrDefault(node)?.Name ?? node.ToString();
+
     /// <summary>Gives the links to peers; once, at the start.</summary>
     public void Use(PeerHub peers) => hub = peers;
 

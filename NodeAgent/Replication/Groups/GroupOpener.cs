@@ -194,6 +194,7 @@ internal sealed class GroupOpener(NodeStore store, RaftLoop loop, ShardServices 
             VotesFrom = votesFrom,
             MaxCommittedBytes = ApplyBudget.ChunkBytes,
             DeferCommitNotices = defersNotices,
+            UnixMs = () => services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         },
         log,

@@ -120,7 +120,14 @@ internal sealed class ShardApplier(ShardReplica replica, ShardServices services)
     {
         if (next == locked.Count)
         {
-            return machine.Apply(entry, proposal?.Protocol ?? 2, proposal is null ? null : reply);
+            var result = machine.Apply(entry, proposal?.Protocol ?? 2, proposal is null ? null : reply);
+            if (result is { Kind: ShardEntryKind.Retained, StateChanged: true })
+            {
+                // Under the segment's lock, so that FLUSHALL never sees the new state without it.
+                machine.Segment(result.Segment).LeftAt = services.Time.GetTimestamp();
+            }
+
+            return result;
         }
 
         lock (replica.Gate(locked[next].Id))

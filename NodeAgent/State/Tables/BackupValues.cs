@@ -17,6 +17,8 @@ internal sealed class BackupValues(IPageSource pages)
     /// <summary>A collection's record ends with the element that exceeds this.</summary>
     private const int PieceBytes = 64 << 10;
 
+    private const int StreamIdBytes = 16;
+
     private readonly Queue<(byte[] Key, ValueKind Kind, byte[] Value, long ExpiresAtMs)> large = new();
     private readonly ArrayBufferWriter<byte> piece = new();
     private long nextRank;
@@ -93,7 +95,7 @@ internal sealed class BackupValues(IPageSource pages)
         CollectionPiece.WriteHeader(piece, rank, collection.Count);
         if (type == BackupValueType.Stream)
         {
-            CollectionPiece.WriteString(piece, StreamId(collection.Header));
+            WriteStreamState(collection.Header, collection.Count);
         }
 
         for (var elements = collection.Elements(rank); piece.WrittenCount < maxBytes && elements.MoveNext(); rank++)
@@ -103,6 +105,19 @@ internal sealed class BackupValues(IPageSource pages)
 
         KeyRecords.Write(output, type, key, piece.WrittenSpan, value.ExpiresAtMs);
         return rank < collection.Count ? rank : 0;
+    }
+
+    /// <param name="header">The last id, the highest deleted id, and the count of added entries, big-endian.</param>
+    private void WriteStreamState(ReadOnlySpan<byte> header, long length)
+    {
+        var lastId = header[..StreamIdBytes];
+        var maxDeletedId = header.Slice(StreamIdBytes, StreamIdBytes);
+
+        // A stream can reach values that XSETID refuses, and then its restore would fail.
+        var added = Math.Clamp(BinaryPrimitives.ReadUInt64BigEndian(header[(2 * StreamIdBytes)..]), (ulong)length, long.MaxValue);
+        CollectionPiece.WriteString(piece, StreamId(lastId));
+        CollectionPiece.WriteString(piece, StreamId(maxDeletedId.SequenceCompareTo(lastId) > 0 ? lastId : maxDeletedId));
+        CollectionPiece.WriteString(piece, Encoding.ASCII.GetBytes(added.ToString(CultureInfo.InvariantCulture)));
     }
 
     private void WriteElement(BackupValueType type, in Element element)

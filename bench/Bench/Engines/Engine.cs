@@ -28,6 +28,11 @@ internal sealed partial record Engine(string Product, Version Version, string Pr
 
     public bool MigratesAtomically => Version >= (IsValkey ? new Version(9, 0) : new Version(8, 4));
 
+    /// <summary>The flags of a cluster node. Since 8.12, Redis starts a bus without TLS only if told so; ours is on loopback.</summary>
+    public string[] ClusterMode => !IsValkey && Version >= new Version(8, 12)
+        ? ["--cluster-enabled", "yes", "--cluster-bus-port-protected-mode", "no"]
+        : ["--cluster-enabled", "yes"];
+
     /// <summary>Says which node and peers run, and how to get the missing ones.</summary>
     public static void Announce() => Console.WriteLine(
         $"node: {(Peer.NativeNode is null ? "portable" : "native")} build; peers: "

@@ -62,6 +62,6 @@ internal sealed class EngineCluster : IDisposable
     public void Dispose() => servers.ForEach(server => server.Dispose());
 
     private Peer Start(int server) => engine.Start(Ports[server], [
-        "--cluster-enabled", "yes", "--cluster-port", $"{busPorts[server]}", "--appendonly", "yes", "--appendfsync", "everysec",
+        .. engine.ClusterMode, "--cluster-port", $"{busPorts[server]}", "--appendonly", "yes", "--appendfsync", "everysec",
         .. options]);
 }

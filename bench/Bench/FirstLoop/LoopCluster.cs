@@ -112,7 +112,7 @@ internal sealed class LoopCluster : IDisposable
         string[] arguments =
         [
             "replay", settings.Log, "--speed-up", Text(speedUp), "--amplify", Text(settings.Amplify), "--spread", Text(settings.Spread), "--write-share", Text(settings.WriteShare), "--json",
-            .. Endpoints.SelectMany(e => new[] { "--endpoint", e }),
+            "--overwrite", .. Endpoints.SelectMany(e => new[] { "--endpoint", e }),
             "--from", from.ToString("O", CultureInfo.InvariantCulture), "--to", to.ToString("O", CultureInfo.InvariantCulture),
             .. verify ? Array.Empty<string>() : ["--no-verify"],
         ];

@@ -46,7 +46,7 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
         string[] Arguments(int port, int busPort) =>
         [
             "--bind", "127.0.0.1", "--port", $"{port}", "--cluster-port", $"{busPort}", "--dir", NewFolder(port), "--save", "",
-            "--maxmemory", maxMemory, "--cluster-enabled", "yes",
+            "--maxmemory", maxMemory, .. other?.ClusterMode ?? ["--cluster-enabled", "yes"],
             .. other is null or { MigratesAtomically: true } ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
         ];
         var servers = ports.Zip(busPorts, Arguments)

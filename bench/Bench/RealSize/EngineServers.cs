@@ -35,7 +35,7 @@ internal sealed class EngineServers(Engine engine, Cleanup cleanup)
         var ports = Peer.FreePorts(2);
         string[] options =
         [
-            "--cluster-enabled", "yes", "--cluster-port", $"{ports[1]}", "--cluster-slot-stats-enabled", "yes",
+            .. engine.ClusterMode, "--cluster-port", $"{ports[1]}", "--cluster-slot-stats-enabled", "yes",
             "--cluster-allow-replica-migration", "no", "--maxmemory", $"{maxMemory}",
         ];
         var server = new Server($"127.0.0.1:{ports[0]}", ports[0], cleanup.Add(engine.Start(ports[0], options, null)).Id, IsNode: false);

@@ -25,7 +25,7 @@ internal sealed class TruthCluster
         var busPorts = Peer.FreePorts(Ports.Length);
         string[] options =
         [
-            "--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes", "--maxmemory", "1gb", "--repl-diskless-sync-delay", "0",
+            .. engine.ClusterMode, "--cluster-slot-stats-enabled", "yes", "--maxmemory", "1gb", "--repl-diskless-sync-delay", "0",
             "--enable-debug-command", "local",
         ];
         Servers = [.. Ports.Select((port, i) => cleanup.Add(engine.Start(port, [.. options, "--cluster-port", $"{busPorts[i]}"], null)))];

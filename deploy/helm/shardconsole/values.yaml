@@ -11,6 +11,15 @@ image:
 # The cluster's name in the console and in alerts. Empty: the release's name.
 name: ""
 
+# TLS of the console, and of all ports of ShardConsole's own nodes.
+tls:
+  # false sends passwords, API keys, the cluster key and the nodes' data in clear text.
+  enabled: true
+  # Keys "tls.crt", "tls.key" and "ca.crt". The certificate has to name RELEASE-control-plane, and for the own nodes
+  # *.RELEASE-node.NAMESPACE.svc. Empty: the chart creates RELEASE-tls once. Argo CD and "helm template" would create another each
+  # time, so name your own there.
+  secret: ""
+
 valkey:
   # HOST:PORT of any server, or of a Service in front of them. rediss://HOST:PORT turns on TLS.
   address: valkey:6379
@@ -46,8 +55,10 @@ scaling:
 
 # Keeps the state in your PostgreSQL instead of a volume. All instances but one are standbys.
 database:
-  # Key "url", as postgresql://USER:PASSWORD@HOST/NAME.
+  # Key "url", as postgresql://USER:PASSWORD@HOST/NAME. The server's certificate is verified unless the URL has another sslmode.
   urlSecret: ""
+  # Key "ca.crt", for a server certificate of a private CA.
+  caSecret: ""
   instances: 2
 
 # Single sign-on. Register https://HOST/sso/callback at the provider.
@@ -68,8 +79,11 @@ ingress:
   enabled: false
   host: ""
   className: ""
+  # The controller has to reach the console over HTTPS. The annotation for ingress-nginx is set already.
   annotations: {}
   tlsSecret: ""
+  # false allows an Ingress without tlsSecret, for example if a load balancer holds the certificate.
+  requireTls: true
   # The networks of the ingress controller's pods, such as 10.244.0.0/16. Their forwarded headers are trusted.
   trustedProxies: []
 

@@ -127,7 +127,7 @@ internal sealed partial class RestCrawler(ExploredPlane plane, HttpClient http, 
             "node" or "server" => [AnyId("/api/v1/nodes", "name")],
             "scope" or "q" => [AnyId("/api/v1/nodes", "name"), "s-01", "3", "user:1"],
             "plan" => [AnyId("/api/v1/plans", "id")],
-            "segment" or "shard" or "limit" or "offset" or "days" or "minutes" or "factor" or "height" => ["1", "2", "7"],
+            "segment" or "shard" or "limit" or "days" or "minutes" or "factor" or "height" => ["1", "2", "7"],
             _ => [],
         };
     }

@@ -183,8 +183,12 @@ public sealed class BackupTests : IAsyncLifetime
             Directory.Delete(Scratch, recursive: true);
         }
 
-        internal async Task<string> ApiKeyAsync() => apiKey ??= (await Services.GetRequiredService<ApiKeyStore>()
-            .CreateAsync("backup", Roles.Administrator, "test", TimeSpan.FromDays(1), default)).Secret;
+        internal async Task<string> ApiKeyAsync()
+        {
+            await Services.GetRequiredService<UserStore>().AddAsync("test", "a long password 1", Roles.Administrator, default);
+            return apiKey ??= (await Services.GetRequiredService<ApiKeyStore>()
+                .CreateAsync("backup", Roles.Administrator, "test", TimeSpan.FromDays(1), default)).Secret;
+        }
 
         protected override async Task<string[]> StartClusterAsync()
         {

@@ -16,6 +16,7 @@ public enum Engine
 internal static partial class EnginePrograms
 {
     private static readonly ConcurrentDictionary<Engine, string?> Found = new();
+    private static readonly ConcurrentDictionary<string, Version> Releases = new();
 
     /// <summary>Null if it is missing, and outside Linux: <see cref="EngineServer"/> reads /proc.</summary>
     public static string? Find(Engine engine) => HostSystem.IsLinux ? Found.GetOrAdd(engine, Search) : null;
@@ -27,10 +28,15 @@ internal static partial class EnginePrograms
         return Find(engine)!;
     }
 
+    /// <summary>From 8.12, and its candidates, Redis starts a cluster bus without TLS only with consent.</summary>
+    public static bool ProtectsBus(Engine engine) => engine == Engine.Redis8 && Releases[Require(engine)] >= new Version(8, 11);
+
     private static string? Search(Engine engine)
     {
         var installed = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../engines"));
-        return new[] { $"{installed}/valkey/bin", $"{installed}/redis/bin" }.Concat(Environment.GetEnvironmentVariable("PATH")!.Split(':'))
+        var preferred = Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_ENGINES")?.Split(':') ?? [];
+        return preferred.Concat([$"{installed}/valkey/bin", $"{installed}/redis/bin"])
+            .Concat(Environment.GetEnvironmentVariable("PATH")!.Split(':'))
             .Select(folder => Path.Combine(folder, engine == Engine.Valkey ? "valkey-server" : "redis-server"))
             .FirstOrDefault(program => File.Exists(program) && EngineOf(program) == engine);
     }
@@ -39,7 +45,7 @@ internal static partial class EnginePrograms
     {
         using var process = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
         var match = VersionLine().Match(process.StandardOutput.ReadToEnd());
-        return !match.Success ? null : (match.Groups[1].Value, Version.Parse(match.Groups[2].Value)) switch
+        return !match.Success ? null : (match.Groups[1].Value, Releases[program] = Version.Parse(match.Groups[2].Value)) switch
         {
             ("Valkey", { Major: >= 9 }) => Engine.Valkey,
             ("Redis", var version) when version >= new Version(8, 6) => Engine.Redis8,

@@ -64,6 +64,7 @@ internal sealed class EngineServer : IAsyncDisposable
             // Long enough that a busy machine causes no failover. Tests that need one ask for it.
             "cluster-node-timeout 60000", "cluster-ping-interval 200", $"user {Admin} on >{AdminPassword} ~* &* +@all",
             Engine == Engine.Redis7 ? "" : "cluster-slot-stats-enabled yes",
+            EnginePrograms.ProtectsBus(Engine) ? "cluster-bus-port-protected-mode no" : "",
             .. settings.Select(line =>
                 line.Replace("{port}", $"{Port}", StringComparison.Ordinal).Replace("{tls}", $"{TlsPort}", StringComparison.Ordinal)),
         ];

@@ -125,7 +125,8 @@ public sealed class MoveFaultTests
 
         await scene.Cluster.B.RunAsync("FLUSHALL");
 
-        Assert.Contains("has 0 keys in the slots; the source had 100", await scene.Steering.AbortedAsync(move), StringComparison.Ordinal);
+        Assert.Contains("0 keys in slots 32-47; the source had 100", await scene.Steering.AbortedAsync(move), StringComparison.Ordinal);
+        Assert.True(scene.Steering.State.Halted);
         Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == "Slots 32-47 moved, but a check failed");
     }
 

@@ -103,8 +103,9 @@ public sealed class MoveGuardTests
         await steering.DoneAsync(await steering.MoveAsync(0, cluster.B));
 
         Assert.Contains($"last slots of {cluster.A.Name}", reason, StringComparison.Ordinal);
-        var state = await steering.UntilAsync("the shard has left", state => state is { Map.Shards.Length: 2, Alerts: [] });
-        Assert.Empty(state.Draining);
+        var state = await steering.UntilAsync(
+            "the shard is empty", state => state.Map.Owners.Distinct().Count() == 2 && state.Alerts is []);
+        Assert.Equal([steering.Node(cluster.A).Id], state.Draining);
         await cluster.AssertKeysAsync();
     }
 

@@ -22,11 +22,16 @@ public sealed class MoveHarmTests
 
         var move = await steering.MoveAsync(0, target);
         await steering.WaitsAsync(move, "MISCONF");
-        await target.RunAsync("CONFIG SET min-replicas-to-write 1 stop-writes-on-bgsave-error no");
-        await steering.WaitsAsync(move, "NOREPLICAS");
-        Assert.Empty(await target.JobsAsync());
 
-        await target.RunAsync("CONFIG SET min-replicas-to-write 0");
+        // Before 8.12, Redis gets no slots at all with this setting.
+        if (engine == Engine.Valkey)
+        {
+            await target.RunAsync("CONFIG SET min-replicas-to-write 1 stop-writes-on-bgsave-error no");
+            await steering.WaitsAsync(move, "NOREPLICAS");
+        }
+
+        Assert.Empty(await target.JobsAsync());
+        await target.RunAsync("CONFIG SET min-replicas-to-write 0 stop-writes-on-bgsave-error no");
         await steering.DoneAsync(move);
         await scene.AssertOwnerAsync(target);
     }
@@ -49,6 +54,22 @@ public sealed class MoveHarmTests
 
         Assert.Contains(expected, reason, StringComparison.Ordinal);
         Assert.Empty(await scene.Cluster.B.JobsAsync());
+    }
+
+    [Fact]
+    public async Task A_hash_too_large_to_weigh_moves_by_the_size_that_Redis_tracks()
+    {
+        // The target has room for the hash, but not for all of the source's data.
+        await using var scene = await Scene.StartAsync(Engine.Redis8, Cache, async c =>
+        {
+            await c.A.FillHashAsync(EngineCluster.Key(3), "tiny", SlotWeigher.MostAtOnce + 1, 1);
+            await c.A.FillHashAsync(EngineCluster.Key(100), "large", 20, 3_000_000);
+            await c.B.LimitMemoryAsync(50_000_000);
+        });
+
+        await scene.Steering.DoneAsync(await scene.Steering.MoveAsync(0, scene.Cluster.B));
+
+        Assert.Equal($"{SlotWeigher.MostAtOnce + 1}", (await scene.Cluster.B.TryAsync("HLEN", EngineCluster.Key(3))).Text);
     }
 
     [Fact]
@@ -123,17 +144,25 @@ public sealed class MoveHarmTests
         var done = await steering.DoneAsync(await steering.MoveAsync(0, target, acceptFewerCopies: true));
 
         Assert.StartsWith($"{target.Name} has 0 replicas, and {scene.Cluster.A.Name} has 1.", reason, StringComparison.Ordinal);
-        Assert.Equal("All primaries name the target. It has no replica.", done.Log[^1].Reason);
+        Assert.EndsWith("All primaries name the target. It has no replica.", done.Log[^1].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_handover_that_the_source_does_not_hear_of_is_not_confirmed()
+    public async Task A_handover_that_the_source_does_not_hear_of_loses_no_write_and_is_not_confirmed()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);
-        await scene.Cluster.A.RunAsync("DEBUG DROP-CLUSTER-PACKET-FILTER -2");
+        var source = scene.Cluster.A;
+        await source.RunAsync("DEBUG DROP-CLUSTER-PACKET-FILTER -2");
+        var move = await scene.Steering.MoveAsync(0, scene.Cluster.B);
+        await Eventually.TrueAsync("the source has given up", async () => await source.JobsAsync() is [{ IsLive: false }]);
 
-        var reason = await scene.Steering.AbortedAsync(await scene.Steering.MoveAsync(0, scene.Cluster.B));
+        using var client = await source.ConnectAsync();
+        await client.SendAsync(RespConnection.Encode("SET", EngineCluster.Key(0), "1"));
+        await source.RunAsync("DEBUG DROP-CLUSTER-PACKET-FILTER -1");
+        await source.RunAsync($"DEBUG CLUSTERLINK KILL ALL {scene.Cluster.B.Id}");
 
+        Assert.StartsWith("-MOVED", (await client.ReceiveAsync()).ToString(), StringComparison.Ordinal);
+        var reason = await scene.Steering.AbortedAsync(move);
         Assert.Matches($"writes after the handover.* {scene.Cluster.A.Name}: failed \\(Unpaused", reason);
         Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == "Slots 0-15 moved, but a check failed");
     }

@@ -7,11 +7,11 @@ namespace ShardConsole.EndToEnd.Engines;
 /// <summary>Valkey with several databases, for a user with the documented rights, which do not include SELECT.</summary>
 public sealed class OtherDatabaseTests(ITestOutputHelper output)
 {
-    private const int KeysPerTag = 40_000;
+    private const int KeysPerTag = 10_000;
 
     private const string Rights = "+ping +info +cluster|info +cluster|nodes +cluster|slot-stats +cluster|countkeysinslot "
         + "+cluster|getkeysinslot +memory|usage %R~* +object|idletime +object|freq +config|get "
-        + "+cluster|getslotmigrations +cluster|migrateslots +cluster|cancelslotmigrations";
+        + "+cluster|getslotmigrations +cluster|migrateslots +cluster|cancelslotmigrations +client|pause +client|unpause";
 
     private static readonly string[] Settings = ["cluster-databases 2", $"user console on >secret {Rights}"];
 
@@ -25,7 +25,7 @@ public sealed class OtherDatabaseTests(ITestOutputHelper output)
     [Trait("Tier", "Soak")]
     [InlineData(0)]
     [InlineData(1)]
-    public Task A_million_keys_move_in_many_jobs(int database) => MoveTagsAsync(database, tags: 32);
+    public Task A_million_keys_move_in_many_jobs(int database) => MoveTagsAsync(database, tags: 100);
 
     [Fact]
     [Trait("Tier", "Slow")]
@@ -100,7 +100,7 @@ public sealed class OtherDatabaseTests(ITestOutputHelper output)
         var jobs = await source.JobsAsync();
         output.WriteLine($"{jobs.Count} jobs; the longest stall was {moves.Max(move => move.StallMs):0} ms.");
         Assert.All(moves, move => Assert.Equal(KeysPerTag, move.TotalKeys));
-        Assert.Equal(slots[..2], slots.Intersect(jobs.Single(job => job.Slots.Slots.Contains(slots[0])).Slots.Slots));
+        Assert.Equal(slots[..2], slots.Intersect(jobs.Last(job => job.Slots.Slots.Contains(slots[0])).Slots.Slots));
         Assert.Equal(tags * KeysPerTag, (await target.InfoAsync()).Keys);
         Assert.False((await source.InfoAsync()).HasOtherDatabases);
     }

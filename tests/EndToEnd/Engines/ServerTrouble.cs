@@ -15,6 +15,11 @@ internal static class ServerTrouble
         await server.RunAsync("CONFIG SET rdb-key-save-delay 0");
     }
 
+    /// <summary>Keeps a source's jobs forwarding writes after their copy, or lets them hand over.</summary>
+    public static Task BlockHandoverAsync(this EngineServer source, bool block) => source.RunAsync(source.Engine == Engine.Valkey
+        ? $"DEBUG SLOTMIGRATION PREVENT-PAUSE {(block ? 1 : 0)}"
+        : $"DEBUG ASM-FAILPOINT {(block ? "migrate-main-channel handoff-prep" : " ")}");
+
     public static async Task LimitMemoryAsync(this EngineServer server, long freeBytes) =>
         await server.RunAsync($"CONFIG SET maxmemory {(await server.InfoAsync()).UsedMemory + freeBytes}");
 

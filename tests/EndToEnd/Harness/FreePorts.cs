@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace ShardConsole.EndToEnd.Harness;
 
 /// <summary>
-/// Ports for the nodes of tests. None is given twice, and all lie below those that the system gives by itself: a node that is started again finds its own still free, whatever another test
+/// Ports for the nodes of tests. None is given twice within thousands, and all lie below those that the system gives by itself: a node that is started again finds its own still free, whatever another test
 /// has begun meanwhile.
 /// </summary>
 internal static class FreePorts
@@ -14,15 +14,16 @@ internal static class FreePorts
     private const int Last = 32_000;
 
     // Elsewhere in each run: two may stand side by side on one machine.
-    private static int next = RandomNumberGenerator.GetInt32(First, Last - 4000);
+    private static int next = RandomNumberGenerator.GetInt32(Last - First);
 
     public static int[] Take(int count)
     {
         var ports = new List<int>();
-        while (ports.Count < count)
+        for (var tried = 0; ports.Count < count; tried++)
         {
-            var port = Interlocked.Increment(ref next);
-            Assert.True(port < Last, $"There is no free port below {Last} any more.");
+            // A long run begins again with the ports that it used first.
+            var port = First + (Interlocked.Increment(ref next) % (Last - First));
+            Assert.True(tried < Last - First, $"There is no free port below {Last} any more.");
 
             // CI's compatibility checks run beside the last tests, on fixed ports in this block.
             if (port is not (>= 27_600 and < 28_100) && IsFree(new IPEndPoint(IPAddress.Loopback, port)))

@@ -29,12 +29,20 @@ internal sealed class SmallDisk : IDisposable
         return disk;
     }
 
+    /// <summary>Lets the ballast take all free space.</summary>
+    public void Fill()
+    {
+        using var ballast = new FileStream(Ballast, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
+        Assert.Throws<IOException>(() => ballast.Write(new byte[new DriveInfo(mount).TotalSize]));
+    }
+
     /// <summary>Removes the ballast.</summary>
     public void MakeRoom() => File.Delete(Ballast);
 
     public void Dispose()
     {
-        _ = Run("umount", mount);
+        // Lazily, because a program that used it may still be stopping.
+        _ = Run("umount", "--lazy", mount);
         Directory.Delete(mount);
     }
 

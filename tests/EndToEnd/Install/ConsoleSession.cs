@@ -4,22 +4,22 @@ using System.Text.Json;
 namespace ShardConsole.EndToEnd.Install;
 
 /// <summary>The first administrator's session with an installed control plane.</summary>
-internal sealed class ConsoleSession(Uri address) : IDisposable
+internal sealed class ConsoleSession(Uri address, HttpMessageHandler? handler = null) : IDisposable
 {
     /// <summary>Sends the session's cookie.</summary>
-    public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address };
+    public HttpClient Http { get; } = new(handler ?? new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address };
 
     /// <summary>Waits for the setup link in the program's output and uses it.</summary>
-    public static async Task<ConsoleSession> OpenAsync(RunningProgram program)
+    public static async Task<ConsoleSession> OpenAsync(RunningProgram program, HttpMessageHandler? handler = null)
     {
         string? Line() => program.Lines.FirstOrDefault(line => line.Contains("/welcome#code=", StringComparison.Ordinal));
         await program.UntilAsync("the setup link", () => Task.FromResult(Line() is not null));
-        return await OpenAsync(new Uri(Line()!.Split(' ')[^1]));
+        return await OpenAsync(new Uri(Line()!.Split(' ')[^1]), handler);
     }
 
-    public static async Task<ConsoleSession> OpenAsync(Uri link)
+    public static async Task<ConsoleSession> OpenAsync(Uri link, HttpMessageHandler? handler = null)
     {
-        var session = new ConsoleSession(new Uri(link, "/"));
+        var session = new ConsoleSession(new Uri(link, "/"), handler);
         var administrator = new { code = link.Fragment["#code=".Length..], name = "ops-1", password = "a long password 1" };
         await session.SendAsync(HttpMethod.Post, "setup", administrator);
         return session;

@@ -13,7 +13,11 @@ internal sealed record Service(string Host, string[] Arguments, Dictionary<strin
 }
 
 /// <summary>The processes of a deployment, and the paths that its platform provides to each.</summary>
-internal sealed record Deployment(IReadOnlyList<Service> Services, string Volume, string KeyFile);
+internal sealed record Deployment(IReadOnlyList<Service> Services, string Volume, string KeyFile)
+{
+    /// <summary>The certificate, its key and its CA.</summary>
+    public IReadOnlyList<string> TlsFiles { get; init; } = [];
+}
 
 /// <summary>Reads the command lines in deploy/ and expands their variables as each platform does.</summary>
 internal static class DeployFiles
@@ -32,7 +36,8 @@ internal static class DeployFiles
         var services = Regex.Matches(text, @"^  ([\w-]+):\n    <<: .*\n((?:    .*\n)+)", RegexOptions.Multiline)
             .Select(match => new Service(match.Groups[1].Value, Items(match.Groups[2].Value, "command"), []));
         var volume = One(text, """volumes: \["[\w-]+:(.*)"]""");
-        return new Deployment([.. services], volume, $"/run/secrets/{One(text, @"secrets: \[(.*)]")}");
+        var secrets = One(text, @"secrets: \[(.*)]").Split(", ").Select(name => $"/run/secrets/{name}").ToArray();
+        return new Deployment([.. services], volume, secrets[0]) { TlsFiles = secrets[1..] };
     }
 
     public static Deployment Kubernetes()
@@ -46,7 +51,10 @@ internal static class DeployFiles
         return new Deployment(
             [.. pods, Pod(controlPlane, "control-plane-0", NameOf(controlPlane, "Service"))],
             Mount("data"),
-            $"{Mount("cluster-key")}/cluster.key");
+            $"{Mount("cluster-key")}/cluster.key")
+        {
+            TlsFiles = [.. DeployCertificate.Files.Select(file => $"{Mount("tls")}/{file}")],
+        };
     }
 
     public static Deployment Systemd()
@@ -59,11 +67,15 @@ internal static class DeployFiles
             return node;
         });
         var controlPlane = Unit("control-plane", "machine-9");
-        var credential = One(Checkout.Read("deploy/systemd/shardconsole-node.service"), "^LoadCredential=(.*):");
+        var credentials = All(Checkout.Read("deploy/systemd/shardconsole-node.service"), "^LoadCredential=(.*):")
+            .Select(name => $"/credentials/{name}").ToArray();
         return new Deployment(
             [.. nodes, controlPlane with { Host = controlPlane.Environment["SHARDCONSOLE_ControlPlane__Bind"] }],
             "/state",
-            $"/credentials/{credential}");
+            credentials[0])
+        {
+            TlsFiles = credentials[1..],
+        };
     }
 
     /// <summary>The value that all matches of a pattern agree on.</summary>
@@ -86,7 +98,7 @@ internal static class DeployFiles
 
     private static Service Unit(string name, string machine)
     {
-        var unit = Checkout.Read($"deploy/systemd/shardconsole-{name}.service")
+        var unit = Checkout.Read($"deploy/systemd/shardconsole-{name}.service").Replace("\\\n  ", "")
             .Replace("%H", machine).Replace("${STATE_DIRECTORY}", "/state").Replace("${CREDENTIALS_DIRECTORY}", "/credentials");
         var file = Checkout.Read($"deploy/systemd/{One(unit, "^EnvironmentFile=/etc/shardconsole/(.*)")}");
         var environment = All(unit, "^Environment=(.*)").Concat(All(file, @"^(\w+=.*)"))

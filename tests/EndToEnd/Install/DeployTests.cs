@@ -33,11 +33,12 @@ public sealed class DeployTests(Installation installation)
             .ToDictionary(pair => pair[0], pair => pair[1].Replace("10.0.0.1:6379", cluster.A.Name).Replace("5080", "0"));
         var arguments = string.Join(' ', DeployFiles.All(Checkout.Read($"deploy/{file}"), pattern)).Replace("0.0.0.0", "127.0.0.1")
             .Replace("=/data", $"={folder}").Replace("${STATE_DIRECTORY}", folder).Replace("valkey:6379", cluster.A.Name)
-            .Replace("%i", "cache");
+            .Replace("%i", "cache").Replace("=/run/secrets", $"={folder}").Replace("=/etc/tls", $"={folder}");
+        var certificate = await DeployCertificate.MakeAsync(folder);
 
         using var program = Installation.Start(folder, [Command, .. arguments.Split(' ')], environment);
 
-        using var console = await ConsoleSession.OpenAsync(program);
+        using var console = await ConsoleSession.OpenAsync(program, certificate.NewHandler());
         await program.UntilAsync("three primaries", async () => (await console.ListAsync("nodes")).Count == 3);
         Assert.Contains("--allow-moves", (await console.SendAsync(HttpMethod.Get, "cluster")).GetProperty("adviceOnly").GetString());
     }
@@ -120,18 +121,19 @@ public sealed class DeployTests(Installation installation)
     private async Task RunClusterAsync(Deployment deployment)
     {
         var probe = DeployFiles.One(Checkout.Read("deploy/kubernetes/nodes.yaml"), @"readinessProbe:\s+httpGet:\s+path: (.*)");
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var loopback = new LoopbackDeployment(deployment, folder);
+        var certificate = await DeployCertificate.MakeAsync(Path.Combine(folder, "tls"));
+        using var http = new HttpClient(certificate.NewHandler());
+        using var loopback = new LoopbackDeployment(deployment, folder, certificate);
         var nodes = deployment.Services.Where(service => service.IsNode)
             .Select(service => (Service: service, Program: loopback.Start(Command, service))).ToList();
         await using var controlPlane = await loopback.StartControlPlaneAsync(Assert.Single(deployment.Services, each => !each.IsNode));
         foreach (var (service, program) in nodes)
         {
-            var url = $"http://127.0.0.1:{loopback.Port(service, 7301)}{probe}";
+            var url = $"https://127.0.0.1:{loopback.Port(service, 7301)}{probe}";
             await program.UntilAsync("the readiness probe", async () => (await http.GetAsync(url)).IsSuccessStatusCode);
         }
 
-        using var console = await ConsoleSession.OpenAsync(new Uri(controlPlane.SetupLink));
+        using var console = await ConsoleSession.OpenAsync(new Uri(controlPlane.SetupLink), certificate.NewHandler());
         await Eventually.TrueAsync(
             "load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0, () => controlPlane.Output);
         Assert.Equal(3, (await console.ListAsync("nodes")).Count);
@@ -140,19 +142,22 @@ public sealed class DeployTests(Installation installation)
             var manifest = Checkout.Read($"deploy/kubernetes/{(service.IsNode ? "nodes" : "control-plane")}.yaml");
             foreach (var path in DeployFiles.All(manifest, @"httpGet:\s+path: (.*)"))
             {
-                var url = $"http://127.0.0.1:{loopback.Port(service, service.IsNode ? 7301 : 5080)}{path}";
+                var url = $"https://127.0.0.1:{loopback.Port(service, service.IsNode ? 7301 : 5080)}{path}";
                 await Eventually.TrueAsync(url, async () => await http.GetStringAsync(url) == "ok");
             }
         });
 
-        using var client = new ShardedClient([.. nodes.Select(node => loopback.Port(node.Service, 7001))]);
-        Assert.Equal("+OK", (await client.RepeatAsync("SET", "a", "1")).ToString());
+        var port = loopback.Port(nodes[1].Service, 7001);
+        string[] tls = ["--tls", "--cacert", certificate.PathOf("ca.crt")];
+        string[] signedIn = [.. tls, "--no-auth-warning", "-a", LoopbackDeployment.Password];
+        Assert.StartsWith("NOAUTH", await RedisCli.RunAsync(port, [.. tls, "GET", "a"]));
+        await Eventually.TrueAsync("a write", async () => await RedisCli.RunAsync(port, [.. signedIn, "SET", "a", "1"]) == "OK");
         Assert.Equal(0, await nodes[0].Program.StopAsync());
-        Assert.Equal("1", (await client.RepeatAsync("GET", "a")).Text);
+        await Eventually.TrueAsync("a read", async () => await RedisCli.RunAsync(port, [.. signedIn, "GET", "a"]) == "1");
 
         // The same command line, with its bootstrap option, also restarts a member.
         var restarted = loopback.Start(Command, nodes[0].Service);
-        var health = $"http://127.0.0.1:{loopback.Port(nodes[0].Service, 7301)}{probe}";
+        var health = $"https://127.0.0.1:{loopback.Port(nodes[0].Service, 7301)}{probe}";
         await restarted.UntilAsync("the readiness probe", async () => (await http.GetAsync(health)).IsSuccessStatusCode);
     }
 }

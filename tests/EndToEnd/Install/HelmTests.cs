@@ -24,18 +24,10 @@ public sealed class HelmTests : IDisposable
     private static readonly string Programs = Path.Combine(Checkout.Root, "artifacts/engines/helm/bin");
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-helm-");
-    private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false })
-    {
-        DefaultRequestHeaders = { Authorization = new("Bearer", InstanceProcess.Key) },
-    };
 
     public HelmTests() => Assert.SkipUnless(File.Exists($"{Programs}/helm"), "This test needs Helm. See docs/design/testing.md.");
 
-    public void Dispose()
-    {
-        http.Dispose();
-        folder.Delete(recursive: true);
-    }
+    public void Dispose() => folder.Delete(recursive: true);
 
     [Fact]
     public Task The_plain_manifests_are_those_of_the_chart() => RunningProgram.RunAsync(
@@ -49,7 +41,8 @@ public sealed class HelmTests : IDisposable
     [InlineData("allowMove=true", "allowMove")]
     [InlineData("scaling.enabled=true,scaling.operator=ot-operator,allowMoves=true", "Turn off allowMoves")]
     [InlineData("valkey.address=", "valkey.address is empty")]
-    [InlineData("ingress.enabled=true,ingress.host=a.test", "ingress.trustedProxies")]
+    [InlineData("ingress.enabled=true,ingress.host=a.test,ingress.tlsSecret=tls", "ingress.trustedProxies")]
+    [InlineData("ingress.enabled=true,ingress.host=a.test,ingress.trustedProxies={10.0.0.1}", "without ingress.tlsSecret")]
     public async Task A_wrong_value_is_named(string values, string message)
     {
         using var helm = new RunningProgram(Checkout.Root, [$"{Programs}/helm", "template", Chart, "--set", values]);
@@ -148,7 +141,7 @@ public sealed class HelmTests : IDisposable
         await UntilAsync(standby, "capacity", json => json.GetProperty("scalingAllowed").GetBoolean());
         await UntilAsync(standby, "clusters", json => json.Items().Any(peer => peer.GetProperty("contact").ValueEquals("unreachable")));
         await UntilAsync(standby, "webhooks", json => json.GetArrayLength() == 1);
-        Assert.Contains("sso/start", await http.GetStringAsync($"{standby.Address}/sign-in"));
+        Assert.Contains("sso/start", await standby.Http.GetStringAsync($"{standby.Address}/sign-in"));
         using var account = new Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig));
         await account.AppsV1.PatchNamespacedStatefulSetScaleAsync(
             new V1Patch(new { spec = new { replicas = 4 } }, V1Patch.PatchType.MergePatch), KubernetesRig.Set, KubernetesRig.Space);
@@ -157,7 +150,9 @@ public sealed class HelmTests : IDisposable
             "monitoring.coreos.com", "v1", Space, "prometheusrules", "full");
         Assert.NotEmpty(((JsonElement)rules).GetProperty("spec").GetProperty("groups")[0].GetProperty("rules").EnumerateArray());
 
+        var ca = (await rig.Admin.CoreV1.ReadNamespacedSecretAsync("full-tls", Space)).Data["ca.crt"];
         await InstallAsync(rig, "full", values.Replace("comfortZone: 0.6", "comfortZone: 0.5"));
+        Assert.Equal(ca, (await rig.Admin.CoreV1.ReadNamespacedSecretAsync("full-tls", Space)).Data["ca.crt"]);
         await active.MountAsync();
         await UntilAsync(standby, "settings", json => json.GetProperty("values").GetProperty("comfortZone").GetDouble() == 0.5);
     }
@@ -231,6 +226,11 @@ public sealed class HelmTests : IDisposable
         await InstallAsync(rig, "older", Nodes);
         await InstallAsync(rig, "older", Nodes + "\nname: renamed");
         Assert.Equal(4, await SizeAsync("older"));
+
+        // A rolling change of TLS would split the cluster.
+        await InstallAsync(rig, "plain", "nodes: {enabled: true}\ntls: {enabled: false}");
+        var refusal = await Record.ExceptionAsync(() => InstallAsync(rig, "plain", "nodes: {enabled: true}"));
+        Assert.Contains("Set tls.enabled=false", refusal?.Message);
     }
 
     private async Task InstallAsync(KubernetesRig rig, string release, string values)
@@ -247,12 +247,12 @@ public sealed class HelmTests : IDisposable
             "--kubeconfig", rig.AdminKubeconfig,
         ]);
 
-    private async Task<JsonElement> UntilAsync(LocalPod pod, string path, Func<JsonElement, bool> condition)
+    private static async Task<JsonElement> UntilAsync(LocalPod pod, string path, Func<JsonElement, bool> condition)
     {
         JsonElement json = default;
         await pod.Program.UntilAsync(path, async () =>
         {
-            using var response = await http.GetAsync($"{pod.Address}/api/v1/{path}");
+            using var response = await pod.Http.GetAsync($"{pod.Address}/api/v1/{path}");
             return response.IsSuccessStatusCode && condition(json = await response.Content.ReadFromJsonAsync<JsonElement>());
         });
         return json;

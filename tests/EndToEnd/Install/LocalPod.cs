@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using k8s;
 using k8s.Models;
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Standby;
 
 namespace ShardConsole.EndToEnd.Install;
 
@@ -15,7 +16,10 @@ internal sealed class LocalPod(Kubernetes api, V1Pod pod) : IDisposable
 
     public RunningProgram Program { get; private set; } = null!;
 
-    public string Address => $"http://127.0.0.1:{port}";
+    public string Address => $"https://127.0.0.1:{port}";
+
+    /// <summary>Trusts the CA of the pod's own Secret.</summary>
+    public HttpClient Http { get; private set; } = null!;
 
     /// <summary>Starts the container and waits for its probes.</summary>
     /// <param name="kubeconfig">Stands for the mounted token of the pod's service account.</param>
@@ -42,12 +46,15 @@ internal sealed class LocalPod(Kubernetes api, V1Pod pod) : IDisposable
         var arguments = container.Args.Select(argument => Regex.Replace(argument, @"\$\((\w+)\)", name => variables[name.Groups[1].Value]))
             .Select(argument => Rooted(argument).Replace("--bind=0.0.0.0", "--bind=127.0.0.1"));
         Program = new RunningProgram(root.FullName, ["dotnet", ConsoleProcess.Program, .. arguments, $"--port={port}"], variables);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        Http = new HttpClient(DeployCertificate.Trusting(Path.Combine(root.FullName, "etc/tls/ca.crt")));
         foreach (var probe in new[] { container.StartupProbe, container.LivenessProbe, container.ReadinessProbe })
         {
+            Assert.Equal("HTTPS", probe.HttpGet.Scheme);
             await Program.UntilAsync(
-                probe.HttpGet.Path, async () => (await http.GetAsync(Address + probe.HttpGet.Path)).IsSuccessStatusCode);
+                probe.HttpGet.Path, async () => (await Http.GetAsync(Address + probe.HttpGet.Path)).IsSuccessStatusCode);
         }
+
+        Http.DefaultRequestHeaders.Authorization = new("Bearer", InstanceProcess.Key);
     }
 
     /// <summary>Writes the current Secrets and ConfigMaps into the volumes.</summary>
@@ -70,6 +77,7 @@ internal sealed class LocalPod(Kubernetes api, V1Pod pod) : IDisposable
     public void Dispose()
     {
         Program?.Dispose();
+        Http?.Dispose();
         root.Delete(recursive: true);
     }
 

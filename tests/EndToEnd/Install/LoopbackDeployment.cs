@@ -10,6 +10,9 @@ namespace ShardConsole.EndToEnd.Install;
 /// </summary>
 internal sealed class LoopbackDeployment : IDisposable
 {
+    /// <summary>The client password, which every platform leaves to the operator.</summary>
+    public const string Password = "a client password";
+
     private static readonly Dictionary<int, string> NodePorts = new()
     {
         [7001] = "SHARDCONSOLE_CLIENT_PORT",
@@ -22,12 +25,13 @@ internal sealed class LoopbackDeployment : IDisposable
 
     private readonly Deployment deployment;
     private readonly string folder;
+    private readonly DeployCertificate? certificate;
     private readonly Dictionary<string, int> ports;
     private readonly Dictionary<string, RunningProgram> running = [];
 
-    public LoopbackDeployment(Deployment deployment, string folder)
+    public LoopbackDeployment(Deployment deployment, string folder, DeployCertificate? certificate = null)
     {
-        (this.deployment, this.folder) = (deployment, folder);
+        (this.deployment, this.folder, this.certificate) = (deployment, folder, certificate);
         ports = deployment.Services.SelectMany(service => PortsOf(service).Keys.Select(port => $"{service.Host}:{port}"))
             .ToDictionary(address => address, _ => FreePorts.Take(1)[0]);
         File.WriteAllText(Path.Combine(folder, "key"), RandomNumberGenerator.GetHexString(64) + "\n");
@@ -73,6 +77,7 @@ internal sealed class LoopbackDeployment : IDisposable
             environment[variable] = $"{Port(service, port)}";
         }
 
+        environment["SHARDCONSOLE_PASSWORD"] = Password;
         environment["SHARDCONSOLE_LocalCluster__BasePort"] = "0";
         return environment;
     }
@@ -88,6 +93,11 @@ internal sealed class LoopbackDeployment : IDisposable
         if (value == deployment.KeyFile)
         {
             return Path.Combine(folder, "key");
+        }
+
+        if (deployment.TlsFiles.Contains(value))
+        {
+            return certificate!.PathOf(Path.GetFileName(value));
         }
 
         if (value.StartsWith('/'))

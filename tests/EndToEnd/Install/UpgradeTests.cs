@@ -27,12 +27,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory(Explicit = true)]
-    [InlineData("fe0dcc25")]
-    [InlineData("5708d97c")]
-    [InlineData("075ef429")]
-    [InlineData("a2434da9")]
-    [InlineData("6b3f1397")]
-    [InlineData("c65f927e")]
+    [InlineData("6d6ef153")]
     public async Task Replacing_the_released_nodes_one_at_a_time_under_load_loses_no_acknowledged_write(string commit)
     {
         var released = await BuildReleasedAsync(commit);
@@ -43,8 +38,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         var nodes = FreePorts.Take(12).Chunk(4).Select((ports, i) => new NodeProcess($"n{i + 1}", ports, $"n{i + 1}", [])).ToList();
         using var admin = new AdminClient(key, () => nodes);
 
-        // The releases target a runtime that is older than the SDK's.
-        nodes.ForEach(node => Start([Checkout.Dotnet, "--roll-forward", "Major", released], node, nodes));
+        nodes.ForEach(node => Start([Checkout.Dotnet, released], node, nodes));
         await WaitUntilSettledAsync(admin);
         await admin.LimitAsync(TestCluster.Patient with { RetainSeconds = 1 });
         var map = (await admin.ClusterAsync(nodes[0])).Map;

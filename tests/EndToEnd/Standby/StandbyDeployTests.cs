@@ -27,7 +27,7 @@ public sealed class StandbyDeployTests
         Assert.Equal(2, instances.Count);
         Assert.All(instances, name =>
         {
-            Assert.Equal(3, Regex.Count(text, $"--control-plane=http://{name}:5080"));
+            Assert.Equal(3, Regex.Count(text, $"--control-plane=https://{name}:5080"));
             AssertAccepted(DeployFiles.One(text, $@"^  {name}:\n((?:    .*\n)+)"), $"--announce={name}");
         });
     }

@@ -114,13 +114,64 @@ public sealed class CollectionBackupTests
         Assert.Equal((RedisType.Stream, 0), (await redis.KeyTypeAsync("empty"), await redis.StreamLengthAsync("empty")));
     }
 
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [InlineData("XADD s 1-1 a b;XADD s 2-1 a b;XADD s 3-1 a b;XDEL s 2-1", "2 3-1 2-1 3")]
+    [InlineData("XADD s 1-1 a b;XADD s 2-1 a b;XTRIM s MAXLEN 0", "0 2-1 0-0 2")]
+    [InlineData("XADD s MAXLEN 0 1-1 a b;XSETID s 0-0 ENTRIESADDED 0", "0 0-0 0-0 0")]
+    [InlineData("XADD s 1-1 a b;XADD s 5-1 a b;XDEL s 5-1;XSETID s 2-1", "1 2-1 2-1 2")]
+    public async Task A_stream_keeps_its_last_id_and_its_counts(string commands, string expected)
+    {
+        Array.ForEach(commands.Split(';'), command => shard.Run(command.Split(' ')));
+
+        Assert.Equal(expected, await RestoreStreamAsync(Snapshot(() => { }).FindAll(record => record.Key.Span is [(byte)'s'])));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_stream_of_a_backup_without_counts_is_restored()
+    {
+        var value = new ArrayBufferWriter<byte>();
+        CollectionPiece.WriteHeader(value, first: 0, total: 1);
+        CollectionPiece.WriteString(value, "9-1"u8);
+        CollectionPiece.WriteString(value, "7-1"u8);
+        CollectionPiece.WriteString(value, [1, 0, 0, 0, (byte)'a', 1, 0, 0, 0, (byte)'b']);
+
+        Assert.Equal("1 9-1 0-0 1", await RestoreStreamAsync([new KeyRecord((BackupValueType)6, Bytes("s"), value.WrittenMemory, 0)]));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_restore_loads_the_function_libraries_and_can_be_repeated()
+    {
+        using var server = await ReferenceServer.StartAsync();
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions { EndPoints = { server.EndPoint } });
+        var backup = await FileAsync([], "#!lua name=lib\nredis.register_function('f', function() return 7 end)");
+        var restore = new KeyRestore(connection, TimeProvider.System);
+
+        await restore.RunAsync(backup, _ => { }, default);
+        await restore.RunAsync(backup, _ => { }, default);
+
+        Assert.Equal(7, (int)await connection.GetDatabase().ExecuteAsync("FCALL", "f", "0"));
+    }
+
+    /// <summary>Returns the length, last id, highest deleted id and added entries of the key "s" in Redis.</summary>
+    private static async Task<string> RestoreStreamAsync(List<KeyRecord> records)
+    {
+        using var server = await ReferenceServer.StartAsync();
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions { EndPoints = { server.EndPoint } });
+        await new KeyRestore(connection, TimeProvider.System).RunAsync(await FileAsync(records), _ => { }, default);
+        var info = (await connection.GetDatabase().ExecuteAsync("XINFO", "STREAM", "s")).ToDictionary();
+        return $"{info["length"]} {info["last-generated-id"]} {info["max-deleted-entry-id"]} {info["entries-added"]}";
+    }
+
     private static double ScoreOf(int i) => i == 0 ? double.NegativeInfinity : i / 3.0;
 
     private static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
     private static byte[] StreamId(long ms, long sequence) => Convert.FromHexString($"{ms:x16}{sequence:x16}");
 
-    private static async Task<BackupFile> FileAsync(List<KeyRecord> records)
+    private static async Task<BackupFile> FileAsync(List<KeyRecord> records, params string[] libraries)
     {
         var payload = new ArrayBufferWriter<byte>();
         records.ForEach(record => KeyRecords.Write(payload, record.Type, record.Key.Span, record.Value.Span, record.ExpiresAtMs));
@@ -128,6 +179,11 @@ public sealed class CollectionBackupTests
         var file = await FakeShards.FileAsync(async writer =>
         {
             await writer.WriteJsonAsync(FrameKind.Part, part, default);
+            foreach (var library in libraries)
+            {
+                await writer.WriteAsync(FrameKind.Library, Bytes(library), default);
+            }
+
             await writer.WriteAsync(FrameKind.Keys, payload.WrittenMemory, default);
             await writer.WriteAsync(FrameKind.PartEnd, default, default);
         });

@@ -26,7 +26,7 @@ public sealed class SettingsFileTests : IDisposable
         var variables = own.Append("Kestrel:Endpoints:Http:Url").ToDictionary(key => key, string? (_) => "1");
 
         Assert.Equal(own, NodeSettings.OwnKeys(new ConfigurationBuilder().AddInMemoryCollection(variables).Build()).Select(e => e.Key));
-        Assert.Empty(UnknownSettings.Warnings([], new Hashtable { ["SHARDCONSOLE_ClientProtocol__PubSub__HardBytes"] = "1" }));
+        Assert.Empty(UnknownSettings.Problems([], new Hashtable { ["SHARDCONSOLE_ClientProtocol__PubSub__HardBytes"] = "1" }));
     }
 
     [Theory]
@@ -63,50 +63,90 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("Scorng:Quantile", "Scoring:Quantile", null)]
     [InlineData("Planning:Quantile", "Scoring:Quantile", null)]
     [InlineData("Logging:LogLevl:Default", "Logging:LogLevel:Default", "Logging:LogLevel:Default")]
+    [InlineData("Approval:KeptNothingToDo", "Approval:KeptSteering", null)]
     [InlineData("Node:Pasword", null, "Node:Password")]
     [InlineData("Nodes:ClientPort", "Node:ClientPort", "Node:ClientPort")]
+    [InlineData("ClientProtocol:Limits:MaxBulk", null, "ClientProtocol:Limits:MaxBulkBytes")]
+    [InlineData("ClientProtocol:PubSub:HardBytes", null, null)]
     [InlineData("controlplane:port", null, null)]
     [InlineData("Redis:Password", null, null)]
     [InlineData("ControlPlane:Data", null, null)]
     [InlineData("Node:Seeds:0", null, null)]
-    public void A_misspelt_key_is_reported_with_the_nearest_known_one(string key, string? byControlPlane, string? byNode)
+    public void A_misspelt_key_is_refused_with_the_nearest_known_one(string key, string? byControlPlane, string? byNode)
     {
         var file = Check($"{{\n \"{key}\": \"secret\" }}");
         string[] Expected(string? meant) =>
-            meant is null ? [] : [$"{FilePath}, line 2: {key} is unknown and is ignored. Did you mean {meant}?"];
+            meant is null ? [] : [$"{FilePath}, line 2: {key} is not a setting. Did you mean {meant}? Correct it or remove it."];
 
-        Assert.Equal(Expected(byControlPlane), UnknownSettings.Warnings(file, new Hashtable()));
-        Assert.Equal(Expected(byNode), NodeSettings.Warnings(file, new Hashtable()));
+        Assert.Equal(Expected(byControlPlane), UnknownSettings.Problems(file, new Hashtable()));
+        Assert.Equal(Expected(byNode), NodeSettings.Problems(file, new Hashtable()));
     }
 
-    [Fact]
-    public void Misspelt_variables_are_reported_and_those_of_other_programs_are_not()
+    [Theory]
+    [InlineData("PASWORD", "PASSWORD", "PASSWORD")]
+    [InlineData("Node__Pasword", null, "Node__Password")]
+    [InlineData("ControlPlane__Prot", "ControlPlane__Port", null)]
+    [InlineData("Fleet__Kind", null, null)]
+    public void A_misspelt_variable_is_refused_with_the_nearest_known_one(string name, string? byControlPlane, string? byNode)
     {
-        string[] names =
-        [
-            "PASWORD", "ControlPlane__Prot", "Fleet_Kind", "Fleet__Kind", "CLIENT_PORT", "URL", "KEY", "CA", "FAILPOINT",
-            "PORT", "SERVICE_HOST",
-        ];
-        var environment = names.ToDictionary(name => $"SHARDCONSOLE_{name}", _ => "secret");
-        static IEnumerable<string> Suggestions(IEnumerable<string> warnings) => warnings.Select(warning => warning.Split(' ')[^1]);
+        var environment = new Hashtable { [$"SHARDCONSOLE_{name}"] = "secret" };
+        string[] Expected(string? meant) => meant is null
+            ? []
+            : [$"The variable SHARDCONSOLE_{name} is not a setting. Did you mean SHARDCONSOLE_{meant}? Correct it or unset it."];
 
-        Assert.Equal(
-            ["SHARDCONSOLE_ControlPlane__Port?", "SHARDCONSOLE_Fleet__Kind?"], Suggestions(UnknownSettings.Warnings([], environment)));
-        Assert.Equal(["SHARDCONSOLE_PASSWORD?"], Suggestions(NodeSettings.Warnings([], environment)));
+        Assert.Equal(Expected(byControlPlane), UnknownSettings.Problems([], environment));
+        Assert.Equal(Expected(byNode), NodeSettings.Problems([], environment));
+    }
+
+    [Theory]
+    [InlineData("PORT=5081")]
+    [InlineData("Fleet_Kind=redis")]
+    [InlineData("REDIS_PASSWORD=secret")]
+    [InlineData("REQUIREPASS=secret")]
+    public void A_variable_that_only_resembles_a_setting_is_refused_by_both(string variable) => Assert.Equal(2, ProblemsOf(variable).Count);
+
+    [Fact]
+    public void A_short_variable_in_another_case_is_refused_where_it_would_be_ignored() =>
+        Assert.Equal(OperatingSystem.IsWindows() ? 0 : 2, ProblemsOf("Password=secret").Count);
+
+    [Fact]
+    public void The_variables_of_Kubernetes_and_of_our_tools_stop_no_start()
+    {
+        string[] tools = ["URL=u", "KEY=k", "CA=c", "ZONES=a,b", "FAILPOINT=f", "TEST_SEED=1", "SOAK_CASES=1"];
+        string[] services = ["", "CONTROL_PLANE_", "ADMIN_", "A__B_"];
+        string[] links =
+        [
+            "PORT=tcp://10.0.0.1:5080", "SERVICE_HOST=10.0.0.1", "SERVICE_PORT=5080", "SERVICE_PORT_GOSSIP_UDP=7201",
+            "PORT_5080_TCP=tcp://10.0.0.1:5080", "PORT_5080_TCP_ADDR=10.0.0.1", "PORT_5080_TCP_PORT=5080", "PORT_7201_UDP_PROTO=udp",
+        ];
+
+        Assert.Empty(ProblemsOf([.. tools, .. services.SelectMany(service => links.Select(link => service + link))]));
     }
 
     [Fact]
-    public void The_shipped_file_causes_no_warning()
+    public void A_Service_that_is_named_like_a_port_of_the_node_does_not_set_it()
+    {
+        var start = NodeOptionsReader.Read([], name => name == "SHARDCONSOLE_ADMIN_PORT" ? "tcp://10.0.0.1:80" : null, null);
+
+        Assert.Equal((0, 7301), (start.Problems.Count, start.Options.AdminPort));
+    }
+
+    [Fact]
+    public void Both_programs_know_the_variables_of_the_node() =>
+        Assert.Equal(NodeFlag.All.Select(flag => flag.Variable), OwnVariables.OfNode.Select(name => OwnVariables.Prefix + name));
+
+    [Fact]
+    public void The_shipped_file_is_accepted()
     {
         var shipped = SettingsFile.Check(Repository.Root);
 
         Assert.NotEmpty(shipped);
-        Assert.Empty(UnknownSettings.Warnings(shipped, new Hashtable()).Concat(NodeSettings.Warnings(shipped, new Hashtable())));
+        Assert.Empty(UnknownSettings.Problems(shipped, new Hashtable()).Concat(NodeSettings.Problems(shipped, new Hashtable())));
     }
 
     [Fact]
-    public void No_documented_key_causes_a_warning() =>
-        Assert.Empty(UnknownSettings.Warnings(ConfigurationKey.All.Select(key => new SettingKey(key.Key, "")), new Hashtable()));
+    public void Every_documented_key_is_accepted() =>
+        Assert.Empty(UnknownSettings.Problems(ConfigurationKey.All.Select(key => new SettingKey(key.Key, "")), new Hashtable()));
 
     [Fact]
     public void An_unknown_log_level_stops_the_start()
@@ -117,6 +157,12 @@ public sealed class SettingsFileTests : IDisposable
             () => new ServiceCollection().AddLogging(log => log.UseConsoleLog("text", configuration)));
 
         Assert.StartsWith("Logging:LogLevel:Default \"Verbose\" is not a log level", error.Message, StringComparison.Ordinal);
+    }
+
+    private static List<string> ProblemsOf(params string[] variables)
+    {
+        var environment = variables.Select(line => line.Split('=')).ToDictionary(pair => OwnVariables.Prefix + pair[0], pair => pair[1]);
+        return [.. UnknownSettings.Problems([], environment), .. NodeSettings.Problems([], environment)];
     }
 
     private IReadOnlyList<SettingKey> Check(string text)

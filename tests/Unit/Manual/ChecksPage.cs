@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using static ShardConsole.Unit.Manual.Markdown;
 
 namespace ShardConsole.Unit.Manual;
@@ -15,6 +16,12 @@ internal static class ChecksPage
         [What no check can prevent](../operations/redis-and-valkey.md#what-a-move-does-not-carry-along) is listed separately.
         """;
 
+    private const string Defects = """
+        ShardConsole [holds the source's writes](../operations/redis-and-valkey.md#holding-writes) or refuses the move where one of these
+        applies. A later series than the last one listed has the fix. A release candidate or a development build counts as having
+        every defect.
+        """;
+
     private const string Conditions = """
         This table decides the [cluster status](../operations/monitoring.md#cluster-status), "Action required" and
         [incidents](../operations/monitoring.md#incidents). "Nodes" are our own. Times are real time. Whatever sets the status to
@@ -24,6 +31,7 @@ internal static class ChecksPage
 
     public static string Generate() => new Markdown("Checks and conditions")
         .Add("## Moves").Add(Moves).Table(["id", "when", "check", "otherwise"], MoveChecks.All.Select(Row))
+        .Add("## Engine defects").Add(Defects).Table(["engine", "defect", "fixed in", "consequence"], EngineDefects.All.Select(Row))
         .Add("## Server conditions").Add(Conditions)
         .Table(
             ["kind", "holds if", "status", "result", "after", "ends after", "group", "remedy", "engines"], ConditionTable.All.Select(Row))
@@ -31,6 +39,12 @@ internal static class ChecksPage
 
     private static string[] Row(MoveCheck check) =>
         [Code(check.Id), CheckWords.Of(check.Otherwise).When, check.Requirement, CheckWords.Of(check.Otherwise).Otherwise];
+
+    private static string[] Row(EngineDefect defect) =>
+    [
+        $"{defect.Engine}", defect.Effect, defect.FixedIn.Count > 0 ? string.Join(", ", defect.FixedIn) : "no release",
+        defect is HeldDefect held ? $"a hold if the source {held.Trigger}" : $"refused; {((RefusedDefect)defect).Remedy}",
+    ];
 
     private static string[] Row(ConditionRule rule) =>
     [

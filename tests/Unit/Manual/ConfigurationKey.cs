@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Reflection;
 using System.Text.RegularExpressions;
@@ -12,7 +13,7 @@ namespace ShardConsole.Unit.Manual;
 /// <param name="Description">The property's XML summary.</param>
 /// <param name="Flag">The flag that sets the key, if there is one.</param>
 internal sealed partial record ConfigurationKey(
-    string Section, string SectionDescription, string Name, string Default, string Description, Option? Flag)
+    string Section, string SectionDescription, string Name, string Default, string Range, string Description, Option? Flag)
 {
     public static IReadOnlyList<ConfigurationKey> All { get; } = Read();
 
@@ -36,6 +37,7 @@ internal sealed partial record ConfigurationKey(
                    summaries[$"T:{section.Type.FullName}"].FirstOrDefault(""),
                    property.Name,
                    Format(property.GetValue(defaults)),
+                   property.GetCustomAttribute<RangeAttribute>() is { } range ? OptionRanges.Describe(range) : "",
                    summaries[$"P:{section.Type.FullName}.{property.Name}"].FirstOrDefault(""),
                    flags.FirstOrDefault(flag => $"{flag.Description}".Contains($"({section.Name}:{property.Name})"))),
         ];

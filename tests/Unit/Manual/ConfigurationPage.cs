@@ -18,7 +18,8 @@ internal static class ConfigurationPage
         Every key `Section:Key` has the variable `SHARDCONSOLE_Section__Key`. A node's flags also have a short form, which takes precedence:
         `SHARDCONSOLE_CLIENT_PORT` for `--client-port`.
 
-        An invalid value stops the program with exit code 2. Changes need a restart.
+        An invalid value, an unknown key and an unknown `SHARDCONSOLE_` variable stop the program with exit code 2. The variables that
+        Kubernetes injects for a Service are ignored. Changes need a restart.
         The console's [settings](../operations/plans-and-approval.md#settings) override the corresponding keys without one.
 
         Each heading below is a section of `appsettings.json`. `Node` configures a node, and all others the control plane.
@@ -33,8 +34,8 @@ internal static class ConfigurationPage
         foreach (var section in ConfigurationKey.All.GroupBy(key => key.Section))
         {
             page.Add($"## {section.Key}\n{section.First().SectionDescription}").Table(
-                ["key", "flag", "default", "description"],
-                section.Select(key => new[] { Code(key.Name), Code(key.Flag?.Name), Code(key.Default), key.Description }));
+                ["key", "flag", "default", "range", "description"],
+                section.Select(key => new[] { Code(key.Name), Code(key.Flag?.Name), Code(key.Default), key.Range, key.Description }));
         }
 
         return page.ToString();

@@ -76,6 +76,9 @@ internal sealed class PostgresServer : IDisposable
     {
         var settings = PostgresUrl.Parse(new DatabaseOptions { Url = url });
         settings.Pooling = false;
+
+        // On a busy machine, the first connection takes longer than the product's timeout.
+        (settings.Timeout, settings.CommandTimeout) = (600, 600);
         using var connection = new NpgsqlConnection(settings.ConnectionString);
         connection.Open();
         using var command = new NpgsqlCommand(sql, connection);

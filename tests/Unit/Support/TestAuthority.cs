@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -25,11 +26,17 @@ internal sealed class TestAuthority : IDisposable
     public string IntermediatePem => intermediate.ExportCertificatePem();
 
     /// <summary>Writes a certificate, followed by the intermediate, and its key. Its validity is given in days from now.</summary>
-    public void Issue(string subject, string certificatePath, string keyPath, int fromDay = -1, int toDay = 90)
+    /// <param name="host">Its subject alternative name, a host name or an IP address; null for none.</param>
+    public void Issue(string subject, string certificatePath, string keyPath, int fromDay = -1, int toDay = 90, string? host = null)
     {
         using var key = NewKey();
-        using var certificate = new CertificateRequest(subject, key, HashAlgorithmName.SHA256)
-            .Create(intermediate, now.AddDays(fromDay), now.AddDays(toDay), RandomNumberGenerator.GetBytes(8));
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        if (host is not null)
+        {
+            request.CertificateExtensions.Add(AlternativeName(host));
+        }
+
+        using var certificate = request.Create(intermediate, now.AddDays(fromDay), now.AddDays(toDay), RandomNumberGenerator.GetBytes(8));
         File.WriteAllText(certificatePath, $"{certificate.ExportCertificatePem()}\n{IntermediatePem}\n");
         File.WriteAllText(keyPath, key.ExportPkcs8PrivateKeyPem());
     }
@@ -41,6 +48,21 @@ internal sealed class TestAuthority : IDisposable
     }
 
     private static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+    private static X509Extension AlternativeName(string host)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        if (IPAddress.TryParse(host, out var address))
+        {
+            names.AddIpAddress(address);
+        }
+        else
+        {
+            names.AddDnsName(host);
+        }
+
+        return names.Build();
+    }
 
     private static CertificateRequest Authority(string subject, ECDsa key)
     {

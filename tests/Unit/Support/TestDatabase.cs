@@ -25,13 +25,16 @@ internal sealed class TestDatabase : IDbContextFactory<ControlPlaneDb>, IDisposa
         File.WriteAllBytes(Folder.DatabasePath, EmptyDatabase.Bytes);
         var builder = new DbContextOptionsBuilder<ControlPlaneDb>();
         DataRegistration.Configure(builder, Folder.DatabasePath);
-        create = new PooledDbContextFactory<ControlPlaneDb>(builder.AddInterceptors(Crashes).Options).CreateDbContext;
+        create = new PooledDbContextFactory<ControlPlaneDb>(builder.AddInterceptors(Crashes, Disk).Options).CreateDbContext;
     }
 
     public DataFolder Folder { get; }
 
     /// <summary>Ends the program at a write that a test chooses; lets all pass until then.</summary>
     public CrashingSaves Crashes { get; } = new();
+
+    /// <summary>Only for SQLite.</summary>
+    public FullDisk Disk { get; } = new();
 
     public ControlPlaneDb CreateDbContext() => create();
 

@@ -27,7 +27,7 @@ internal static class SettingsCatalog
 
     private static readonly SettingField[] Fields =
     [
-        new("forecastModel", "Forecast", "Model", "", "word", 0, 0, [Experts.Auto, .. Experts.Choices, .. Experts.Aliases.Keys], "",
+        new("forecastModel", "Forecast", "Model", "", "word", 0, 0, [Experts.Auto, .. Experts.Choices], "",
             "\"auto\" combines all models, weighted by their recent accuracy. Any other choice uses that model alone from the next forecast on, with the last value as its fallback.", false),
         Number("thresholdMillicores", "Planning", "Sharding threshold", "millicores", "number", 1, 1e6, "The planner offloads a shard whose predicted load score exceeds this value."),
         Number("comfortZone", "Planning", "Comfort zone", "of capacity", "ratio", 0.05, 1, "The planner offloads a node whose predicted utilisation exceeds this share of its capacity."),

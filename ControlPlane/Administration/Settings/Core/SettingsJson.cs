@@ -22,7 +22,11 @@ internal static class SettingsJson
     }
 
     /// <summary>The values of the start with the kept differences. A name that this version does not know is left out.</summary>
-    public static SettingsValues Merge(SettingsValues start, string differences) => Overlay(start, JsonNode.Parse(differences)!.AsObject());
+    public static SettingsValues Merge(SettingsValues start, string differences)
+    {
+        var values = Overlay(start, JsonNode.Parse(differences)!.AsObject());
+        return values with { ForecastModel = MigratedModel(values.ForecastModel) };
+    }
 
     /// <summary>
     /// Takes a version's change back: every name that differs between <paramref name="before"/> and <paramref name="changed"/> is again as before. Null where
@@ -50,6 +54,16 @@ internal static class SettingsJson
 
         return node.Deserialize<T>(Options)!;
     }
+
+    // Stored settings and "apply" files can name a model that has been removed.
+    private static string MigratedModel(string model) => model switch
+    {
+        "regression" => "regression-log",
+        "theta" or "smoothing-0.5" or "smoothing-0.2" or "smoothing-0.05" => "holt-winters",
+        "harmonic" or "prophet" => "harmonic-log",
+        "arima-linear" => "arima",
+        _ => model,
+    };
 
     private static SettingsValues Unbound(SettingsValues values) =>
         values with { Constraints = [.. values.Constraints.Select(rule => rule with { Bindings = [] })] };

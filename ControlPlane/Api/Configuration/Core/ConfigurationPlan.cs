@@ -34,7 +34,7 @@ internal sealed record ConfigurationPlan(
             Constraints = After(new SectionPlan<ConstraintRule>(
                 "constraints", next.Constraints, c => c.Name, (rule, _) => KeyProblem.Of(
                     ConstraintRules.Problem(rule) ?? ConstraintTargets.Problem(rule, stored.Settings.Constraints, limits.Cluster)))),
-            Servers = After(Servers(next.Servers)),
+            Servers = After(Servers(next.Servers, limits.Cluster)),
         };
         if (SettingsCatalog.Problems(next, stored.Settings).FirstOrDefault() is { Value: [var problem, ..], Key: var key })
         {
@@ -67,8 +67,9 @@ internal sealed record ConfigurationPlan(
         }
     }
 
-    public static SectionPlan<ServerRule> Servers(IReadOnlyList<ServerRule> stored) =>
-        new("servers", stored, rule => rule.Name, (rule, _) => KeyProblem.Of(rule.Problem()));
+    public static SectionPlan<ServerRule> Servers(IReadOnlyList<ServerRule> stored, FleetState cluster) =>
+        new("servers", stored, rule => rule.Name, (rule, _) =>
+            KeyProblem.Of(rule.Problem() ?? ServerTargets.Problem(rule, stored, cluster)));
 
     private static (SettingsValues Values, List<ConfigurationChange> Changes, bool StoresThreshold) PlanSettings(
         YamlContent file, ConfigurationState stored, SettingsValues defaults, bool prune)

@@ -20,16 +20,26 @@ internal static partial class ConfigurationText
     public static YamlContent Read(string text, IReadOnlyDictionary<string, string> variables)
     {
         var file = YamlReader.Read(text, ConfigurationShape.Root);
-        var secrets = ConfigurationShape.KeysOf("webhooks").Where(key => key.Value is YamlText { IsSecret: true }).Select(key => key.Key);
+        var secrets = ConfigurationShape.KeysOf("webhooks").Where(key => key.Value is YamlText { IsSecret: true });
         foreach (var (index, webhook) in (file.Root["webhooks"] as JsonArray ?? []).Index())
         {
-            foreach (var key in secrets.Where(key => webhook![key] is not null))
+            foreach (var (key, shape) in secrets.Where(secret => webhook![secret.Key] is not null))
             {
-                webhook![key] = Variable().Replace($"{webhook[key]}", match => ValueOf(match.Groups[1].Value, $"webhooks[{index}].{key}"));
+                webhook![key] = Expand($"{webhook[key]}", $"webhooks[{index}].{key}", ((YamlText)shape).MaxLength);
             }
         }
 
         return file;
+
+        // The length is summed first, because a short text can repeat a long variable hundreds of times.
+        string Expand(string value, string path, int maxLength)
+        {
+            var length = value.Length
+                + Variable().Matches(value).Sum(match => (long)ValueOf(match.Groups[1].Value, path).Length - match.Length);
+            return length <= maxLength
+                ? Variable().Replace(value, match => ValueOf(match.Groups[1].Value, path))
+                : throw file.Error(path, $"with its variables it has {length} characters, and the limit is {maxLength}; shorten them");
+        }
 
         string ValueOf(string name, string path) =>
             IsReserved(name) ? throw file.Error(path, $"variables that start with {Reserved} are not read here; use another name")

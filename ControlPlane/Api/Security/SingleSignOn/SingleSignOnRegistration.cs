@@ -50,7 +50,7 @@ internal static class SingleSignOnRegistration
         services.AddSingleton(options).AddScoped<SignInFlow>();
         services.AddSingleton(p => new ProviderAccounts(
             p.GetRequiredService<IDbContextFactory<ControlPlaneDb>>(),
-            p.GetRequiredService<ApiKeyStore>(),
+            p.GetRequiredService<AccessChanges>(),
             p.GetRequiredService<AuditTrail>(),
             TimeProvider.System));
         services.AddAuthentication().AddOpenIdConnect(Scheme, handler => Configure(handler, options, secret, trust));

@@ -22,12 +22,6 @@ internal sealed record WebhookMemory(long Audit)
     /// <summary>The kinds that each enabled webhook has subscribed to, by its id; null in the record of version 0.4.</summary>
     public IReadOnlyDictionary<long, string>? Subscriptions { get; init; }
 
-    /// <summary>Version 0.4 sends no events without this field and <see cref="Lost"/>, and may still take over as a standby.</summary>
-    public IReadOnlyDictionary<string, DateTimeOffset> Away =>
-        Open.Values.Select(open => open.Event).Where(e => e.Kind == WebhookKinds.NodeLost).ToDictionary(e => e.Subject, e => e.At);
-
-    public IEnumerable<string> Lost => Away.Keys;
-
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1);
 }

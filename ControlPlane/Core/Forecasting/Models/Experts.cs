@@ -26,19 +26,6 @@ internal static class Experts
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());
 
-    /// <summary>Released switches without a model of their own, and the nearest one that there is.</summary>
-    public static IReadOnlyDictionary<string, string> Aliases { get; } = new Dictionary<string, string>
-    {
-        ["regression"] = "regression-log",
-        ["smoothing-0.5"] = "holt-winters",
-        ["smoothing-0.2"] = "holt-winters",
-        ["smoothing-0.05"] = "holt-winters",
-        ["theta"] = "holt-winters",
-        ["harmonic"] = "harmonic-log",
-        ["prophet"] = "harmonic-log",
-        ["arima-linear"] = "arima",
-    };
-
     /// <summary>Number of experts.</summary>
     public static int Count => Patterns.Length;
 
@@ -67,8 +54,7 @@ internal static class Experts
     public static string[] Choices { get; } = Array.ConvertAll(Ensemble, model => Switches[model]);
 
     /// <summary>The number of a switch; null for <see cref="Auto"/> and for what is no switch.</summary>
-    public static int? NumberOf(string word) =>
-        Array.IndexOf(Choices, Aliases.GetValueOrDefault(word, word)) is >= 0 and var place ? Ensemble[place] : null;
+    public static int? NumberOf(string word) => Array.IndexOf(Choices, word) is >= 0 and var place ? Ensemble[place] : null;
 
     /// <summary>The models that are trained and scored. Skill needs the previous day, and the last value is the fallback.</summary>
     public static int[] Running(StreamOptions options) => [.. options.Ensemble.Union([Yesterday, Last, options.Forced ?? Last]).Order()];

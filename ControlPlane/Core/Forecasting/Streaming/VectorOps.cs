@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
@@ -61,50 +62,12 @@ internal static class VectorOps
         return count;
     }
 
-    public static void Add(Span<float> sums, ReadOnlySpan<float> values)
-    {
-        var into = MemoryMarshal.Cast<float, Vector256<float>>(sums);
-        var from = MemoryMarshal.Cast<float, Vector256<float>>(values)[..into.Length];
-        for (var k = 0; k < into.Length; k++)
-        {
-            into[k] += from[k];
-        }
+    public static void Add(Span<float> sums, ReadOnlySpan<float> values) => TensorPrimitives.Add(sums, values[..sums.Length], sums);
 
-        for (var i = Width * into.Length; i < sums.Length; i++)
-        {
-            sums[i] += values[i];
-        }
-    }
+    public static void Subtract(ReadOnlySpan<float> left, ReadOnlySpan<float> right, Span<float> differences) =>
+        TensorPrimitives.Subtract(left[..differences.Length], right[..differences.Length], differences);
 
-    public static void Subtract(ReadOnlySpan<float> left, ReadOnlySpan<float> right, Span<float> differences)
-    {
-        var into = MemoryMarshal.Cast<float, Vector256<float>>(differences);
-        var a = MemoryMarshal.Cast<float, Vector256<float>>(left)[..into.Length];
-        var b = MemoryMarshal.Cast<float, Vector256<float>>(right)[..into.Length];
-        for (var k = 0; k < into.Length; k++)
-        {
-            into[k] = a[k] - b[k];
-        }
-
-        for (var i = Width * into.Length; i < differences.Length; i++)
-        {
-            differences[i] = left[i] - right[i];
-        }
-    }
-
-    public static void Multiply(Span<float> values, float factor)
-    {
-        var vectors = MemoryMarshal.Cast<float, Vector256<float>>(values);
-        foreach (ref var vector in vectors)
-        {
-            vector *= factor;
-        }
-
-        foreach (ref var value in values[(Width * vectors.Length)..])
-        {
-            value *= factor;
-        }
-    }
+    public static void Multiply(Span<float> values, float factor) => TensorPrimitives.Multiply(values, factor, values);
 
     /// <summary>Writes (f(x) − centre) ÷ scale, where f is the identity, or ln(x + offset) if an offset is given.</summary>
     public static void Standardize(ReadOnlySpan<float> values, double? offset, double centre, double scale, Span<float> results)
@@ -132,24 +95,5 @@ internal static class VectorOps
     }
 
     /// <summary>The highest value, or 0 if that is higher.</summary>
-    public static float Max(ReadOnlySpan<float> values)
-    {
-        var (i, lanes, highest) = (0, Vector256<float>.Zero, 0f);
-        for (; i + Vector256<float>.Count <= values.Length; i += Vector256<float>.Count)
-        {
-            lanes = Vector256.MaxNative(lanes, Vector256.Create(values[i..]));
-        }
-
-        for (var lane = 0; lane < Vector256<float>.Count; lane++)
-        {
-            highest = float.MaxNative(highest, lanes[lane]);
-        }
-
-        foreach (var value in values[i..])
-        {
-            highest = float.MaxNative(highest, value);
-        }
-
-        return highest;
-    }
+    public static float Max(ReadOnlySpan<float> values) => values.IsEmpty ? 0 : float.MaxNumber(0, TensorPrimitives.MaxNumber(values));
 }

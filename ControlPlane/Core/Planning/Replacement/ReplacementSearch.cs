@@ -40,8 +40,8 @@ internal static class ReplacementSearch
 
                 before = before.Count > 0 ? before : [.. input.Members.Select(m => (m.Member.Id, loads.Value.Ratio(m.Member.Id)))];
                 var after = With(shard, input.Leaving, member.Member.Id);
-                var rest = Zones(input, shard.Replicas.Where(r => r != input.Leaving));
-                candidates.Add(new Candidate(member.Member, after, !rest.Contains(member.Member.Zone), loads.Value.RatioWith(member.Member.Id, after), held.GetValueOrDefault(member.Member.Id)));
+                var rest = input.Members.Select(m => m.Member).Where(m => m.Id != input.Leaving && shard.Replicas.Contains(m.Id)).Select(m => m.FailureDomain());
+                candidates.Add(new Candidate(member.Member, after, !rest.Contains(member.Member.FailureDomain()), loads.Value.RatioWith(member.Member.Id, after), held.GetValueOrDefault(member.Member.Id)));
             }
 
             Choose(input, shard, alive, candidates, found, refused);
@@ -93,7 +93,7 @@ internal static class ReplacementSearch
     private static string WhyWorse(ReplacementInput input, ShardInfo shard, Candidate c, Candidate? best, double limit) =>
         c.Ratio > limit ? $"{c.Member.Name} would reach {Words.Percent(c.Ratio)} (comfort zone {Words.Percent(limit)})"
         : best is null || !KeepsZones(input, shard, c) ? $"{c.Member.Name} is in zone {c.Member.Zone}, where {shard.Id} has another replica, so it would span fewer zones"
-        : best.BringsZone && !c.BringsZone ? $"{c.Member.Name} is in zone {c.Member.Zone}, where {shard.Id} has another replica"
+        : best.BringsZone && !c.BringsZone ? $"{c.Member.Name} is {(c.Member.Zone.Length > 0 ? "in zone" : "on host")} {c.Member.FailureDomain()}, where {shard.Id} has another replica"
         : c.Held > best.Held ? $"{c.Member.Name} has more replicas than {best.Member.Name} ({c.Held} vs {best.Held})"
         : c.Ratio > best.Ratio ? $"{c.Member.Name} would be busier than {best.Member.Name} ({Words.Percent(c.Ratio)} vs {Words.Percent(best.Ratio)})"
         : $"{c.Member.Name} is no better than {best.Member.Name}";

@@ -37,7 +37,7 @@ internal sealed class CopyPrice
         var overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * OverheadShare;
 
         // A stall costs what could be copied while the source rests from it.
-        double StallBytes(int segment) => (input.Stalls.GetValueOrDefault(new SegmentId((ushort)segment))?.DeleteMs ?? 0) / 1000
+        double StallBytes(int segment) => (input.Stalls.GetValueOrDefault(new SegmentId((ushort)segment))?.SizeMs ?? 0) / 1000
             / MoveStall.MostShareOfTime * options.CopyBytesPerSecond;
         segmentBytes = [.. input.SegmentBytes.Select((bytes, segment) => bytes + overheadBytes + StallBytes(segment))];
         links = input.Links.SelectMany(link => new[] { link, new SegmentLink(link.Other, link.One, link.PerSecond) })

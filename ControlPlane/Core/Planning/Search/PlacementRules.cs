@@ -114,7 +114,7 @@ internal sealed class PlacementRules
             return running.HasArrived ? $"in its rollback window after moving to {running.To}" : $"already migrating to {running.To}";
         }
 
-        if (input.Stalls.GetValueOrDefault(id) is { } stall && (stall.RisksFailover || (stall.NeedsPerson && input.IsUnattended)))
+        if (input.Stalls.GetValueOrDefault(id) is { } stall && (stall.IsRefused || (stall.NeedsPerson && input.IsUnattended)))
         {
             return stall.WhyRefused() ?? $"{stall.Describe()}, which a person must approve";
         }

@@ -23,7 +23,8 @@ internal sealed record PaperCluster(ShardMap Map, IReadOnlyList<Member> Members,
         var (firstNode, firstShard) = (members.Count == 0 ? 1 : members.Max(m => m.Id.Value) + 1, shards.Count == 0 ? 1 : shards.Max(s => s.Id.Value) + 1);
         for (var i = 0; i < added; i++)
         {
-            members.Add(members[0] with { Id = new NodeId(firstNode + (ulong)i), Name = $"n{members.Count + 1}", Zone = members.GroupBy(m => m.Zone).MinBy(z => z.Count())!.Key });
+            var name = $"n{members.Count + 1}";
+            members.Add(members[0] with { Id = new NodeId(firstNode + (ulong)i), Name = name, Addresses = members[0].Addresses with { Host = name }, Zone = members.GroupBy(m => m.Zone).MinBy(z => z.Count())!.Key });
         }
 
         var spread = new ReplicaSpread(members);

@@ -37,6 +37,7 @@ public sealed partial class AccessPage
         Expiring,
         Idle,
         Expired,
+        AwaitsSignIn,
     }
 
     /// <summary>"users", "keys" or "sessions".</summary>
@@ -80,6 +81,8 @@ public sealed partial class AccessPage
     // Keys and sessions live in real time.
     private DateTimeOffset Real => Time.GetUtcNow();
 
+    private TimeSpan SignInNotice => TimeSpan.FromDays(Limits.SsoKeyDays) / 4;
+
     private string Attention
     {
         get
@@ -100,13 +103,33 @@ public sealed partial class AccessPage
         own = Looking is null ? null : SessionStore.IdOf((await Looking).User);
     }
 
-    private KeyState StateOf(ApiKey key) =>
-        key.ExpiresAt <= Real ? KeyState.Expired
-        : key.ExpiresAt - Real < SoonOver ? KeyState.Expiring
-        : Real - (key.LastUsedAt ?? key.CreatedAt) > Idle ? KeyState.Idle
-        : KeyState.Active;
+    private KeyState StateOf(ApiKey key)
+    {
+        if (key.ExpiresAt <= Real)
+        {
+            return KeyState.Expired;
+        }
 
-    private static string WordOf(KeyState state) => state switch { KeyState.Expiring => "Expires soon", KeyState.Idle => "Unused for 30 days", _ => state.ToString() };
+        if (users.Any(owner => owner.Name == key.Person && KeyOwnership.SuspendsAt(owner, Limits) - Real < SignInNotice))
+        {
+            return KeyState.AwaitsSignIn;
+        }
+
+        if (key.ExpiresAt - Real < SoonOver)
+        {
+            return KeyState.Expiring;
+        }
+
+        return Real - (key.LastUsedAt ?? key.CreatedAt) > Idle ? KeyState.Idle : KeyState.Active;
+    }
+
+    private static string WordOf(KeyState state) => state switch
+    {
+        KeyState.Expiring => "Expires soon",
+        KeyState.Idle => "Unused for 30 days",
+        KeyState.AwaitsSignIn => "Owner must sign in",
+        _ => state.ToString(),
+    };
 
     private static string ToneOf(KeyState state) => state switch { KeyState.Active => "ok", KeyState.Expired => "err", _ => "warn" };
 
@@ -190,7 +213,10 @@ public sealed partial class AccessPage
 
     private Task EndAsync(OpenSession session) => ConfirmAsync(
         $"Sign out {session.Name}",
-        [$"{session.Name} is signed out on {session.Device} from {session.Address}. Open pages close within ten seconds.", "Other sessions and API keys are not affected."],
+        [
+            $"{session.Name} is signed out on {session.Device} from {session.Address}. Open pages accept no further action.",
+            "Other sessions and API keys are not affected.",
+        ],
         new ApiCall("DELETE", $"/api/v1/sessions/{session.Id}"), "The user can sign in again. To block access, disable the user.",
         async () =>
         {
@@ -219,7 +245,6 @@ public sealed partial class AccessPage
             return refusal ?? "This user no longer exists.";
         }
 
-        Keys.Forget();
         await Trail.AddAsync(UserName, action, user.Name, detail, Gone);
         Snackbar.Tell(done);
         return null;
@@ -261,7 +286,7 @@ public sealed partial class AccessPage
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, $"Revoke {key.Name}" },
-            { x => x.Happens, [$"The key {key.Name} is deleted.", "Requests that use it get 401 within ten seconds."] },
+            { x => x.Happens, [$"The key {key.Name} is deleted.", "Requests that use it get 401 at once."] },
             { x => x.Clients, key.LastUsedAt is { } used ? $"The key was last used {Zone.Age(used, Real)}. Anything that uses it needs a new key." : "The key was never used." },
             { x => x.Undo, "This cannot be undone. Create a new key instead." },
             { x => x.Call, new ApiCall("DELETE", $"/api/v1/tokens/{key.Id}") },

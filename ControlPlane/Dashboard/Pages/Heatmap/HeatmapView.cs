@@ -187,9 +187,9 @@ internal sealed record HeatmapView(
                 return DateTimeOffset.FromUnixTimeMilliseconds(ms);
             }
 
-            if (IsoTime.TryParse(text, out var at))
+            if (!TimeText.TryNumber(text, out _) && TimeText.TryParse(text, TimeFormat.Auto, out var at))
             {
-                return at;
+                return new DateTimeOffset(at.Ticks, TimeSpan.Zero);
             }
 
             errors.Add((name, $"{name}={text} is not a time. Use Unix milliseconds or ISO 8601, such as 2026-11-19T08:00Z."));

@@ -19,7 +19,6 @@ public sealed partial class FleetPage
 
     /// <summary>Where a shard's limit stands on its bar, so that an excess is visible.</summary>
     private const double LimitPlace = 0.7;
-    private const string MembersName = "members";
     private const string ZonesName = "zones";
 
     /// <summary>Lines that can be told apart in one chart: as many as there are colours.</summary>
@@ -31,7 +30,7 @@ public sealed partial class FleetPage
     private Dictionary<NodeId, MemberRow> memberById = [];
     private ChartModel? comfort;
 
-    /// <summary>"nodes", "shards" or "zones". "members" is an alias of "nodes".</summary>
+    /// <summary>"nodes", "shards" or "zones".</summary>
     [SupplyParameterFromQuery(Name = "view")]
     public string? ViewName { get; set; }
 

@@ -336,7 +336,7 @@ public sealed partial class PlanPage
             Queries.Summary().AdviceOnly is not null && s.Resize is null ? "None: this plan is advice only."
                 : Can.RetainsCopies ? "Commands for each segment wait a few milliseconds at its cut-over." : "The source pauses all writes briefly at each hand-over.",
             Can.RetainsCopies ? "Undo the schedule before the plan starts. After that, roll moves back within the rollback window." : "Undo the schedule before the plan starts. After that, revert the plan.",
-            new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing.ToString().ToLowerInvariant(), reason = "…" }), plan.Etag),
+            new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing == PlanTiming.Window ? "window" : "lowest-load", reason = "…" }), plan.Etag),
             async why => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, why, Gone), PlanPhrases.Timing(eta, Zone, now));
         if (done is not null)
         {

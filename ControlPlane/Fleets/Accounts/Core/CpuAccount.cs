@@ -111,6 +111,7 @@ internal sealed record CpuAccount(
         ReadSlots = ReadSlots,
         SlotRanges = Ranges,
         EstimatesScripts = Scripts > ScriptShare * Parts.Total,
+        BaselineSeconds = AgeSeconds,
         UsualSlots = UsualSlots,
         UsualKeyless = UsualKeyless,
     };

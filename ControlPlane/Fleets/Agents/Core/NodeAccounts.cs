@@ -14,17 +14,12 @@ internal static class NodeAccounts
     /// <param name="reading">Null if the node sends no reports.</param>
     public static FleetNode AddTo(FleetNode node, NodeReading? reading)
     {
-        if (reading is null)
+        if (reading is not { Latest: { } latest, Cpu: { } cpu })
         {
             return node with { NoAccount = $"{Unknown}, because no load report has arrived lately. Check its --control-plane." };
         }
 
         node = node with { RunId = $"{reading.Boot:x}" };
-        if (reading is not { Latest: { } latest, Cpu: { } cpu })
-        {
-            return node with { NoAccount = $"{Unknown}, because it runs an older release. Upgrade it." };
-        }
-
         var (memory, keys, isBound) = (latest.Memory, latest.Keys, latest.Memory.IsBoundByMax());
         var capacity = isBound ? node.Member.Capacity with { MemoryBytes = memory.Max } : node.Member.Capacity;
         var evictsExpiring = isBound && EvictionPolicy.Find(memory.Policy)?.IsVolatile == true;

@@ -5,7 +5,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Agents.Core;
 
 /// <summary>What the reports and probes have found out about one run of a node.</summary>
-/// <param name="Latest">Null from a node of an older release.</param>
+/// <param name="Latest">Null before the first report.</param>
 internal sealed record NodeReading(ulong Boot, DateTimeOffset At, NodeAccount? Latest)
 {
     public CpuAccount? Cpu { get; init; }

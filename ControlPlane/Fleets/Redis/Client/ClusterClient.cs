@@ -6,6 +6,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 /// <summary>Finds the members of a cluster and polls all of them. One caller at a time.</summary>
 internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDisposable
 {
+    /// <summary>A first TLS handshake on a busy machine, or a server's fork, can outlast one timeout.</summary>
+    private const int SeedAttempts = 3;
+
     private readonly Dictionary<ServerAddress, NodeReader> readers = [];
     private Topology? topology;
 
@@ -22,7 +25,7 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
     /// <exception cref="StartupException">A seed is of another cluster, or no seed can be used and waiting will not help.</exception>
     public async Task CheckSeedsAsync(IReadOnlyList<KnownNode> known, string folder, CancellationToken cancellation)
     {
-        var answers = (await PollAsync(access.Seeds, PollDepth.Topology, cancellation)).OfType<NodeSnapshot>().ToList();
+        var answers = await AskSeedsAsync(known.Count == 0 ? SeedAttempts : 1, cancellation);
         var failed = access.Seeds.Where(seed => readers[seed].Error is not null).OrderBy(seed =>
             readers[seed].Error!.Fault == ServerFault.Unreachable);
         if (answers.Count == 0 && failed.First() is var first
@@ -98,6 +101,19 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
         }
 
         readers.Clear();
+    }
+
+    // Only silence is worth another attempt. A new reader waits for its connection, unlike one that has failed.
+    private async Task<List<NodeSnapshot>> AskSeedsAsync(int attempts, CancellationToken cancellation)
+    {
+        var answers = (await PollAsync(access.Seeds, PollDepth.Topology, cancellation)).OfType<NodeSnapshot>().ToList();
+        if (answers.Count > 0 || attempts == 1 || !access.Seeds.Any(seed => readers[seed].Error is { IsSilence: true }))
+        {
+            return answers;
+        }
+
+        Dispose();
+        return await AskSeedsAsync(attempts - 1, cancellation);
     }
 
     private IEnumerable<ServerAddress> AddressesOf(Server server)

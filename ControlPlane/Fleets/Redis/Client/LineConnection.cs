@@ -74,6 +74,20 @@ internal sealed class LineConnection : IDisposable
         return await ReadLineAsync(long.MaxValue, cancellation) ?? "";
     }
 
+    /// <exception cref="ServerException">No reply came in time.</exception>
+    public async Task<string> AskAsync(string[] command, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout);
+        try
+        {
+            return await AskAsync(command, limit.Token);
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            throw ServerConnection.Silent();
+        }
+    }
+
     /// <summary>The next line; null once <paramref name="mostBytes"/> were read on this connection.</summary>
     public async ValueTask<string?> ReadLineAsync(long mostBytes, CancellationToken cancellation)
     {

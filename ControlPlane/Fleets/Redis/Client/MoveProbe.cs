@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -19,9 +20,10 @@ internal static class MoveProbe
     /// <summary>The refusals of the probe's own arguments, and of states that other checks report.</summary>
     private static readonly string[] Expected = ["out of range slot", "primary nodes", "master nodes", "replica", "manually"];
 
-    public static async Task<MoveReadiness> RunAsync(ServerConnection server, MigrationDialect dialect, ServerInfo info)
+    public static async Task<MoveReadiness> RunAsync(ServerConnection server, NodeSetup setup, ServerInfo info, string user)
     {
-        var isExport = dialect == MigrationDialect.Export;
+        var isExport = setup.Dialect == MigrationDialect.Export;
+        var needsHold = EngineDefects.WhyHold(info, setup) is not null;
         object[] start = isExport
             ? ["MIGRATESLOTS", "SLOTSRANGE", Slot.Count, 0, "NODE", "-"] : ["MIGRATION", "IMPORT", Slot.Count, Slot.Count];
         var (_, error) = await server.AskAsync("CLUSTER", start).OrErrorAsync();
@@ -31,8 +33,47 @@ internal static class MoveProbe
         {
             Refusal = isRefused ? error!.Message : null,
             DeniedRight = error?.Fault == ServerFault.Denied ? error.Right : null,
+            HasTriedHold = needsHold,
+            HoldRefusal = needsHold ? await TryHoldAsync(server, user) : null,
         };
         return isExport ? await WithLinkAsync(server, readiness, info) : readiness;
+    }
+
+    /// <summary>The write commands that a server lacks. Only a restart can change them.</summary>
+    public static async Task<IReadOnlyList<string>> MissingCommandsAsync(
+        ServerConnection server, ServerInfo info, ServerAddress address, RedisAccess access)
+    {
+        string[] names = [.. CommandCatalog.OfCopy(info).Union(CommandCatalog.ProvenOn(info))];
+        if ((await server.AskAsync("COMMAND", ["INFO", .. names]).OrErrorAsync()).Reply is { } reply)
+        {
+            return [.. names.Zip(reply.Items()).Where(pair => pair.Second.IsNull).Select(pair => pair.First)];
+        }
+
+        // A server refuses a command without its arguments before it checks any right. Each refusal counts as an error there.
+        using var connection = await LineConnection.OpenAsync(address, access, CancellationToken.None);
+        var missing = new List<string>();
+        foreach (var name in CommandCatalog.OfCopy(info))
+        {
+            if ((await connection.AskAsync([name], access.Timeout)).Contains("unknown command", StringComparison.Ordinal))
+            {
+                missing.Add(name);
+            }
+        }
+
+        return missing;
+    }
+
+    // Trying UNPAUSE could end another client's pause.
+    private static async Task<HoldRefusal?> TryHoldAsync(ServerConnection server, string user)
+    {
+        var (_, error) = await server.AskAsync("CLIENT", "PAUSE", "never", "WRITE").OrErrorAsync();
+        if (error?.Fault == ServerFault.Denied || await SetupProbe.MayRunAsync(server, user, "CLIENT", "UNPAUSE") == false)
+        {
+            return new HoldRefusal($"User {user} may not run CLIENT PAUSE and CLIENT UNPAUSE.", IsDenied: true);
+        }
+
+        return error is { IsRefusal: true } && !error.Message.Contains("timeout", StringComparison.Ordinal)
+            ? new HoldRefusal($"It refuses CLIENT PAUSE: {error.Message.TrimEnd('.')}.", IsDenied: false) : null;
     }
 
     private static async Task<MoveReadiness> WithLinkAsync(ServerConnection server, MoveReadiness readiness, ServerInfo info)

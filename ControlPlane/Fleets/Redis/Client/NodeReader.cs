@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -29,6 +30,9 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
 
     /// <summary>A poll waits this long for a server that failed before. The attempt goes on, and a later poll gets its result.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The doctor inspects a large server's streams only in part. Each job inspects all of its own.</summary>
+    private static readonly TimeSpan InspectFor = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource closing = new();
     private Task<ServerConnection>? connecting;
@@ -142,18 +146,21 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         setup = setup with { IsManaged = server.IsManaged = ManagedService.Runs(setup, info, self, access.User, users is not null) };
         if (setup.Dialect != MigrationDialect.None && (depth.HasFlag(PollDepth.Rights) || (isSetupDue && IsProbeDue(setup, info, users))))
         {
-            (setup, probedAt) = (setup with { Readiness = await MoveProbe.RunAsync(server, setup.Dialect, info) }, time.GetUtcNow());
+            (setup, probedAt) = (setup with { Readiness = await ProbeAsync(server, setup, info) }, time.GetUtcNow());
         }
 
+        var latency = LatencyReader.ReadAsync(server, info, last?.Latency, at);
         var snapshot = new NodeSnapshot(address, at, info, info["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
             Users = users,
+            Streams = depth.HasFlag(PollDepth.Rights) ? await InspectStreamsAsync(server, setup, info, self) : null,
             Counters = counted?.OrEven(owned, info),
             Footprints = counted is null ? [] : server.TakeFootprints(),
             IsCalm = depth.HasFlag(PollDepth.Load) && schedule.Add(info, at, counted is not null),
             PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,
             Errors = last?.Errors.Next(last.Info, info, at) ?? RecentErrors.None,
+            Latency = await latency,
         };
         return info.Number("number_of_libraries") == 0 || !self.IsPrimary ? snapshot : snapshot with
         {
@@ -161,9 +168,32 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         };
     }
 
+    private async Task<MoveReadiness> ProbeAsync(ServerConnection server, NodeSetup setup, ServerInfo info)
+    {
+        var missing = setup.Readiness?.MissingCommands;
+        if (missing is null && EngineDefects.SkippedCommands.Affects(info))
+        {
+            missing = await MoveProbe.MissingCommandsAsync(server, info, address, access);
+        }
+
+        return await MoveProbe.RunAsync(server, setup, info, access.User) with { MissingCommands = missing };
+    }
+
+    private async Task<StreamFindings?> InspectStreamsAsync(ServerConnection server, NodeSetup setup, ServerInfo info, NodeEntry self)
+    {
+        if (setup.Dialect == MigrationDialect.None || !self.IsPrimary || !PendingEntries.NeedsInspection(info, info))
+        {
+            return null;
+        }
+
+        using var limit = new CancellationTokenSource(InspectFor, time);
+        return await new StreamInspector(server, PendingEntries.LeastMessages(info)).InspectAsync(self.Slots, info.Keys, limit.Token);
+    }
+
     // The probe counts as an error on the server, so it is repeated only when its answer may have changed.
     private bool IsProbeDue(NodeSetup setup, ServerInfo info, AclUsers? users) => access.MovesSlots
         && (setup.Readiness is not { IsReady: true } || time.GetUtcNow() - probedAt > RefusalKept
+            || (!setup.Readiness.HasTriedHold && EngineDefects.WhyHold(info, setup) is not null)
             || !info.Modules.SequenceEqual(last!.Info.Modules) || (users is not null && last.Users?.LostOn(users).Any() == true));
 
     // Pipelined, because on a saturated server each round trip waits for all clients, and delays the moves that relieve it.

@@ -1,4 +1,6 @@
 using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Security;
 using ShardConsole.Shared.Startup;
@@ -91,14 +93,35 @@ internal sealed class RedisAccess
 
     /// <summary>
     /// With --redis-ca only the signature is checked, as valkey-cli does. Otherwise the system's roots apply, and the certificate has to
-    /// name the host or a seed: nodes often announce IP addresses, but share a certificate for the cluster's name.
+    /// name the host, or for an IP address a seed: such nodes often share a certificate for the cluster's name.
     /// </summary>
     public SslClientAuthenticationOptions TlsOptions(string host) => new()
     {
         TargetHost = System.Net.IPAddress.TryParse(host, out _) && Seeds.Count > 0 ? Seeds[0].Host : host,
         ClientCertificateContext = identity?.Invoke(),
-        RemoteCertificateValidationCallback = trust is null ? null : (_, certificate, chain, _) => trust.Require(certificate, chain),
+        RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            trust?.Require(certificate, chain) ?? IsCertified(host, certificate, errors),
     };
+
+    /// <exception cref="AuthenticationException">It is not, and why.</exception>
+    private bool IsCertified(string host, X509Certificate? certificate, SslPolicyErrors errors)
+    {
+        if (errors == SslPolicyErrors.None)
+        {
+            return true;
+        }
+
+        if (errors != SslPolicyErrors.RemoteCertificateNameMismatch || certificate is not X509Certificate2 trusted)
+        {
+            throw new AuthenticationException($"The remote certificate is invalid: {errors}");
+        }
+
+        // The handshake has checked only one name. A node that is announced by name has to have its own.
+        List<string> names = System.Net.IPAddress.TryParse(host, out _) ? [host, .. Seeds.Select(seed => seed.Host)] : [host];
+        return names.Exists(name => Uri.CheckHostName(name) != UriHostNameType.Unknown && trusted.MatchesHostname(name))
+            ? true
+            : throw new AuthenticationException($"The remote certificate is not for {string.Join(" or ", names.Distinct())}");
+    }
 
     private static string[] Split(string list) => list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 

@@ -13,7 +13,7 @@ internal sealed class ServerConnection : IDisposable
     /// grows with the square of the nodes. So they are disabled under their own names and sent under the names of unused commands.
     /// </summary>
     private static readonly Dictionary<string, string> Aliases =
-        new() { ["CLUSTER"] = "DBSIZE", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE", ["CLIENT"] = "PUBSUB" };
+        new() { ["CLUSTER"] = "DBSIZE", ["INFO"] = "RANDOMKEY", ["CONFIG"] = "LASTSAVE", ["CLIENT"] = "PUBSUB" };
 
     /// <summary>The handshake would need rights for these, and SET would write a key.</summary>
     private static readonly string[] Disabled =
@@ -94,7 +94,7 @@ internal sealed class ServerConnection : IDisposable
     /// <exception cref="ServerException">An error reply, or none.</exception>
     public async Task<RedisResult> AskAsync(string command, params object[] arguments)
     {
-        if (NoKeyNames && (command is "HOTKEYS" or "SLOWLOG" or "COMMANDLOG" || arguments is ["GETKEYSINSLOT", ..]))
+        if (NoKeyNames && (command is "HOTKEYS" or "SLOWLOG" or "COMMANDLOG" or "SCAN" || arguments is ["GETKEYSINSLOT", ..]))
         {
             throw new ServerException(ServerFault.UnknownCommand, IntakeOptions.KeyNamesOff);
         }
@@ -165,7 +165,7 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    private static ServerException Silent() =>
+    public static ServerException Silent() =>
         new(ServerFault.Unreachable, "The server stopped replying. Check that it runs and is not stalled.") { IsSilence = true };
 
 #pragma warning disable CA1308 // ACL rules are spelled in lower case.
@@ -173,7 +173,7 @@ internal sealed class ServerConnection : IDisposable
         error.Contains("to access", StringComparison.Ordinal)
             ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
         : command is "CLUSTER" or "CONFIG" or "MEMORY" or "OBJECT" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG" or "CLIENT" or "ACL"
-            ? $"{command}|{arguments[0]}".ToLowerInvariant()
+            or "XINFO" ? $"{command}|{arguments[0]}".ToLowerInvariant()
         : command.ToLowerInvariant();
 #pragma warning restore CA1308
 }

@@ -40,7 +40,8 @@ internal static class SetupProbe
         object[] arguments =
         [
             "GET", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write", "cluster-databases",
-            "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del",
+            "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del", "aof-use-rdb-preamble",
+            "repl-diskless-load",
             .. ClientSettings.Names.Except(["min-replicas-to-write"]),
         ];
         return server.AskAsync("CONFIG", checksAuth ? [.. arguments, "masterauth"] : arguments).OrErrorAsync();
@@ -69,6 +70,8 @@ internal static class SetupProbe
             MinReplicasToWrite = Number("min-replicas-to-write"),
             Databases = Number("cluster-databases"),
             NodeTimeoutMs = Number("cluster-node-timeout"),
+            HasAofPreamble = config?.GetValueOrDefault("aof-use-rdb-preamble") is { } preamble ? preamble == "yes" : null,
+            SwapsDatabaseOnSync = config?.GetValueOrDefault("repl-diskless-load") == "swapdb",
             FreesLazily = config?.GetValueOrDefault("lazyfree-lazy-server-del") == "yes",
         };
     }
@@ -100,7 +103,7 @@ internal static class SetupProbe
             (await server.AskAsync("MEMORY", "USAGE", "shardconsole-probe").OrErrorAsync()).Error,
             (await server.AskAsync("OBJECT", "IDLETIME", "shardconsole-probe").OrErrorAsync()).Error,
             (await server.AskAsync("OBJECT", "FREQ", "shardconsole-probe").OrErrorAsync()).Error,
-            (await server.AskAsync("HOTKEYS", "GET").OrErrorAsync()).Error,
+            setup.Dialect == MigrationDialect.Export ? null : (await server.AskAsync("HOTKEYS", "GET").OrErrorAsync()).Error,
             (await server.AskAsync("SLOWLOG", "GET", 0).OrErrorAsync()).Error,
             (await server.AskAsync("COMMANDLOG", "GET", 0, "large-reply").OrErrorAsync()).Error,
             (await server.AskAsync("CLIENT", "LIST", "ID", long.MaxValue).OrErrorAsync()).Error,

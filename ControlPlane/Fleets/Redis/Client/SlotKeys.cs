@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.Shared.Cluster;
 using StackExchange.Redis;
 
@@ -28,23 +29,26 @@ internal static class SlotKeys
     public static async Task<long> CountInAllDatabasesAsync(ServerConnection server, SlotSet slots)
     {
         const string Unknown = "Keys outside database 0 cannot be counted.";
-        async Task<List<SlotCounters>> ReadAsync(Shared.Cluster.SlotRange range)
+        var (counted, error) = await ReadStatsAsync(server, slots).OrErrorAsync();
+        if (counted is null)
         {
-            var (reply, error) = await server.AskRawAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", range.First, range.Last).OrErrorAsync();
-            using var leased = reply ?? throw new ServerException(error!.Fault, $"{Unknown} {error.Message}");
-            var read = new List<SlotCounters>();
-            SlotStatsReply.AddTo(read, leased, default);
-            return read;
-        }
-
-        var counted = new List<SlotCounters>();
-        foreach (var batch in slots.Slots.Chunk(BatchSize))
-        {
-            counted.AddRange((await Task.WhenAll(SlotSet.Of(batch).Ranges.Select(ReadAsync))).SelectMany(read => read));
+            throw new ServerException(error!.Fault, $"{Unknown} {error.Message}");
         }
 
         return counted.Count == slots.Count ? counted.Sum(slot => slot.Keys)
             : throw new ServerException(ServerFault.Refused, $"{Unknown} The server does not own all of the slots {slots.Brief()}.");
+    }
+
+    /// <summary>The keys and memory of slots as Redis tracks them; null unless it reports the memory of every one.</summary>
+    public static async Task<MoveSize?> TrackedSizeAsync(ServerConnection server, SlotSet slots)
+    {
+        var (counted, _) = await ReadStatsAsync(server, slots).OrErrorAsync();
+        if (counted is null || counted.Count != slots.Count || counted.Exists(slot => slot.MemoryBytes is null))
+        {
+            return null;
+        }
+
+        return new MoveSize(counted.Sum(slot => slot.Keys), counted.Sum(slot => slot.MemoryBytes));
     }
 
     /// <summary>The first keys of a slot; fewer if their names are long.</summary>
@@ -62,5 +66,24 @@ internal static class SlotKeys
         var keys = await ListAsync(server, slot, mostKeys);
         var sizes = await Task.WhenAll(keys.Select(key => server.AskAsync("MEMORY", "USAGE", (RedisValue)key, "SAMPLES", elements)));
         return [.. keys.Zip(sizes, (key, size) => ((byte[])key!, size.IsNull ? 0 : (long)size))];
+    }
+
+    private static async Task<List<SlotCounters>> ReadStatsAsync(ServerConnection server, SlotSet slots)
+    {
+        async Task<List<SlotCounters>> ReadAsync(Shared.Cluster.SlotRange range)
+        {
+            using var reply = await server.AskRawAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", range.First, range.Last);
+            var read = new List<SlotCounters>();
+            SlotStatsReply.AddTo(read, reply, default);
+            return read;
+        }
+
+        var counted = new List<SlotCounters>();
+        foreach (var batch in slots.Slots.Chunk(BatchSize))
+        {
+            counted.AddRange((await Task.WhenAll(SlotSet.Of(batch).Ranges.Select(ReadAsync))).SelectMany(read => read));
+        }
+
+        return counted;
     }
 }

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
@@ -30,6 +31,7 @@ internal static class ClusterDoctor
             .. ServerConditions.Of(server, topology).Select(ServerConditions.FindingOf),
             .. Diagnosis.Of(server, topology, policy.User),
             .. server.Now is null ? [] : objections[server.Id],
+            .. canMove ? HoldRules.Findings(server) : [],
             .. canMove && server.Line.IsPrimary && MemoryRoom.WhyNoTarget(server, policy) is { } full
                 ? [new Finding(FindingLevel.Moves, full)] : Array.Empty<Finding>(),
         ];

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
@@ -18,6 +19,11 @@ internal static class FleetAlerts
 
     public static FleetAlert Unreachable(string reason) =>
         Alert(ConditionTable.ClusterUnreachable, "", "The cluster does not respond", reason);
+
+    /// <summary>The ledger in memory is ahead of the journal.</summary>
+    public static FleetAlert Unsaved(string reason) => Alert(
+        ConditionTable.MovesHindered, "", "The journal of moves cannot be written",
+        $"{reason} Until then no job starts, and a restart of the control plane forgets a new pause.");
 
     /// <summary>The worst first.</summary>
     /// <param name="nodes">With the problems of each server.</param>
@@ -66,9 +72,16 @@ internal static class FleetAlerts
             .. PerNode("A migration's fork is stuck on", StuckFork),
             .. PerNode("Slots cannot move from", s =>
                 willMove && s.Line.IsPrimary ? Diagnosis.Start(s, policy.User) ?? Diagnosis.Link(s, view.Topology) : null),
-            .. PerNode("Moves are risky from", s => willMove && s.Line.IsPrimary ? Diagnosis.IoThreads(s, policy.User) : null),
+            .. PerNode("Moves are risky from", s => willMove ? IoThreads(s, view, policy) : null),
         ];
     }
+
+    // The operator's consent allows such moves, but does not remove their risk.
+    private static Finding? IoThreads(Server server, ClusterView view, MovePolicy policy) =>
+        server.Now is not null && view.Shards.FirstOrDefault(shard => shard.Primary.Id == server.Id) is { } own
+            ? EngineDefects.IoThreads.Objections(new PairCase(view.Topology, policy with { AllowIoThreads = false }, own, own))
+                .FirstOrDefault()?.Finding
+            : null;
 
     // An owner that moves key by key always has some slot open.
     private static bool StaysOpen(Server server) =>

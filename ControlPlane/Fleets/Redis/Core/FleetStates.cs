@@ -95,7 +95,7 @@ internal static class FleetStates
             BlockedSource = view.Shards.Select(shard => MoveChecks.WhyNoSource(shard.Primary, view, policy))
                 .FirstOrDefault(reason => reason is not null),
             HotKeys = readings.HotKeys,
-            Stalls = costs.Stalls(),
+            Stalls = costs.Stalls(ledger.Moves.Values),
             RefusedTargets = costs.RefusedTargets(),
             CopyRates = costs.CopyRates(),
         };
@@ -154,7 +154,8 @@ internal static class FleetStates
             Aliases = server.Aliases,
             ClientState = info?.ClientState,
             LacksMemoryLimit = !server.HasMemoryLimit,
-            Vitals = server.Now?.Info.VitalsAt(server.Now.At),
+            Vitals = server.Now?.Info.VitalsAt(server.Now.At) is { } vitals
+                ? vitals with { Connections = ConnectionRoom.Of(server.Now.Info, server.Now.Setup.Settings) } : null,
 
             // A replica that has restarted is empty until its sync, and then holds what its primary does.
             Evicts = !server.IsCapped && (info?.IsFullByDesign == true || shard?.Primary.Latest?.Info.IsFullByDesign == true),
@@ -177,6 +178,7 @@ internal static class FleetStates
             ExpectedStallMs = move.Job?.Expected?.LongestMs,
             StallMs = move.Job?.StallMs,
             Harm = move.Job?.Harm,
+            Verification = move.Job?.Verification,
             Base = move.Base,
             Attempt = move.Attempt,
             EtaSeconds = seconds > 0 && copied > 0 ? seconds * (1 - copied) / copied : null,

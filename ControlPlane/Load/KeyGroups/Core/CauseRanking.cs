@@ -43,6 +43,10 @@ internal static class CauseRanking
         return WithTies([.. causes.OrderByDescending(Together).ThenByDescending(Rank).ThenByDescending(cause => cause.Share)]);
     }
 
+    /// <summary>Whether the first cause is the main one even without a baseline: it is new, or its kind takes most of the CPU.</summary>
+    public static bool IsEvident(IReadOnlyList<HeatCause> ranked) => ranked is [var first, ..]
+        && (first is { IsNew: true, Since: not null } || ranked.Where(cause => cause.Kind == first.Kind).Sum(cause => cause.Share) > 0.5);
+
     // A small remainder says nothing about the pace of the named slots.
     private static double PaceOf(NodeCauses node) =>
         node.Causes.FirstOrDefault(IsEven) is { UsualShare: > 0 } spread && HasRisen(spread, 1)

@@ -41,8 +41,18 @@ internal static class HeatCauses
         causes = causes.ConvertAll(cause => cause.Since < overloadedSince ? cause with { Since = overloadedSince } : cause);
         HeatCause[] limit = account?.Limits.Cpu != LimitSource.Measured ? []
             : [new(CauseKind.CpuLimit, null) { Millicores = capacity.CpuMillicores, MoveHelps = true }];
+
+        // A young baseline counts a cause that came before it as usual, and its own noise as a rise.
+        var isUndecided = account?.BaselineSeconds < Baseline.UsualSeconds && limit is [] && causes is [_, ..]
+            && !CauseRanking.IsEvident(causes);
+        if (isUndecided)
+        {
+            causes = [.. causes.Select(cause => cause with { Since = null, Excess = null }).OrderByDescending(cause => cause.Share)];
+        }
+
         string?[] unknown =
         [
+            isUndecided ? "The main cause is not known yet: the usual load takes ten minutes to learn. The list is by share." : null,
             total is not null ? null : node.Health == NodeHealth.Alive ? "Its CPU is not measured." : "It does not respond.",
             node.NoAccount,
             state.IsResharding ? "Slots are moving. On their source and target, the causes date from before that move." : null,
@@ -65,6 +75,7 @@ internal static class HeatCauses
         {
             Cpu = total is null ? null : account?.Cpu,
             Memory = account?.Memory,
+            Undecided = isUndecided,
             Change = capacity.CpuMillicores > 0 ? HeatText.Change(causes, total / capacity.CpuMillicores ?? 0, isSeasonal) : null,
             Limits = account?.Limits,
             Host = account?.Host,

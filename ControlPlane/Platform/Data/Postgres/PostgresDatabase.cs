@@ -130,7 +130,9 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
             PostgresErrorCodes.InsufficientPrivilege => "Connect as the database's owner, or grant that right.",
             PostgresErrorCodes.DuplicateTable => "It holds other tables. Give the control plane an empty database of its own.",
             not null => "See the server's log.",
-            _ when cause is AuthenticationException or CryptographicException => "Check sslmode and the certificates in --database.",
+            _ when cause is AuthenticationException or CryptographicException =>
+                "Check sslmode and the certificates in --database: the server's certificate has to name its host, and a private CA needs "
+                + "sslrootcert=FILE. Without a CA file, sslmode=require accepts any certificate.",
             _ when cause.Message.Contains("SSL", StringComparison.Ordinal) =>
                 "Turn TLS on at the server, or set sslmode=disable. A root certificate, also ~/.postgresql/root.crt, requires TLS.",
             _ when cause.Message.Contains("password", StringComparison.OrdinalIgnoreCase) =>

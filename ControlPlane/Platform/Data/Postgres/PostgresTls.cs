@@ -1,9 +1,13 @@
 using Npgsql;
+using ShardConsole.Shared.Security;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 
-/// <summary>libpq's rules for verifying the server. Npgsql verifies only in the verify modes, and reads few of its variables.</summary>
+/// <summary>
+/// libpq's rules for verifying the server, with a safer default. Npgsql verifies only in the verify modes, and reads few of libpq's
+/// variables.
+/// </summary>
 internal static class PostgresTls
 {
     /// <param name="url">The URL's parameters. They take precedence over the environment.</param>
@@ -25,8 +29,7 @@ internal static class PostgresTls
         settings.ChannelBinding = Choice<ChannelBinding>("channel_binding", binding, "disable, prefer or require");
         var ambientRoot = Variable("PGSSLROOTCERT") ?? InHome("root.crt");
         var root = url.GetValueOrDefault("sslrootcert") ?? ambientRoot;
-        var mode = url.GetValueOrDefault("sslmode") ?? Variable("PGSSLMODE")
-            ?? (Variable("PGREQUIRESSL") == "1" ? "require" : root == "system" ? "verify-full" : "prefer");
+        var mode = url.GetValueOrDefault("sslmode") ?? Variable("PGSSLMODE") ?? DefaultMode(settings, root, Variable("PGREQUIRESSL"));
         settings.SslMode = Choice<SslMode>("sslmode", mode, "disable, allow, prefer, require, verify-ca or verify-full");
         if (root == "system")
         {
@@ -47,6 +50,19 @@ internal static class PostgresTls
         {
             throw Refusal($"the revocation list {list} cannot be checked. Unset PGSSLCRL and PGSSLCRLDIR, or remove the file");
         }
+    }
+
+    // With libpq's default, prefer, anyone on the path could pose as the server and read the password and all state.
+    private static string DefaultMode(NpgsqlConnectionStringBuilder settings, string? root, string? requireSsl)
+    {
+        var hosts = settings.Host ?? "";
+        var isLocal = hosts.StartsWith('/') || hosts.Split(',').All(host => Loopback.Contains(host[..host.LastIndexOf(':')]));
+        if (!isLocal || root == "system")
+        {
+            return "verify-full";
+        }
+
+        return requireSsl == "1" ? "require" : "prefer";
     }
 
     private static void CheckSystemTrust(SslMode mode, string? ambientRoot)

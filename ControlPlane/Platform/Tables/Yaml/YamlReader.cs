@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using System.Text.Unicode;
 using ShardConsole.Shared.Startup;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -43,10 +41,7 @@ internal sealed class YamlReader
     public static string TextOf(Stream source)
     {
         using var file = new InputFile(source, long.MaxValue);
-        var bytes = (file.ReadAll(MaxBytes) ?? throw TooLarge()).Span;
-        Utf8.ToUtf16(bytes, new char[bytes.Length], out var valid, out _, replaceInvalidSequences: false);
-        return valid == bytes.Length ? Encoding.UTF8.GetString(bytes)
-            : throw new InputException(bytes[..valid].Count((byte)'\n') + 1, "the text is not UTF-8; save the file as UTF-8");
+        return file.ReadAll(MaxBytes) ?? throw TooLarge();
     }
 
     /// <exception cref="InputException">The text is not YAML of that shape.</exception>

@@ -20,13 +20,20 @@ internal static class PlanStalls
         : PlanDuration.Seconds(plan, state.Map, state.Limits, options);
 
     public static IEnumerable<string> Warnings(MoveStall? stall) => stall is { NeedsPerson: true }
-        ? [$"{stall.Describe()}, and answer no client meanwhile. Approve this plan only if its clients can wait that long."] : [];
+        ? [$"{stall.Describe()}. Approve this plan only if its clients can wait that long."] : [];
 
     // Moves between two shards share jobs up to the budget. A larger one has a job to itself.
     private static MoveStall WorstJob(IEnumerable<MoveStall> pair)
     {
         var stalls = pair.ToList();
-        var worst = stalls.MaxBy(stall => stall.DeleteMs)!;
-        return worst with { DeleteMs = Math.Max(worst.DeleteMs, Math.Min(worst.JobBudgetMs, stalls.Sum(stall => stall.DeleteMs))) };
+        var worst = stalls.MaxBy(stall => stall.SizeMs)!;
+        if (worst.SizeMs >= worst.JobBudgetMs || worst.SizeMs == 0)
+        {
+            return worst;
+        }
+
+        var all = stalls.Aggregate((sum, stall) => sum.With(stall));
+        var share = Math.Min(1, all.JobBudgetMs / all.SizeMs);
+        return all with { Keys = (long)(share * all.Keys), DeleteMs = share * all.DeleteMs, CopyMs = share * all.CopyMs };
     }
 }

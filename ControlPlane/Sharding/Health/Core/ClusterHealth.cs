@@ -34,5 +34,20 @@ internal sealed record ClusterHealth(ClusterStatus Status, string Reason, int No
 
     public int ShardsUnderReplicated => Shards.Values.Count(status => status == ClusterStatus.Degraded);
 
+    /// <summary>The same, but at best degraded while a critical incident holds that the servers' state does not show.</summary>
+    public ClusterHealth With(IEnumerable<Incident> open)
+    {
+        // A condition that harms clients sets the status itself, and releases it before its incident closes.
+        static bool Counts(IncidentCondition condition) =>
+            condition.Severity == IncidentSeverity.Critical && ConditionTable.Of(condition.Kind).Harm == ClientHarm.None;
+
+        if (Status != ClusterStatus.Ok || open.FirstOrDefault(incident => incident.Active.Any(Counts)) is not { } critical)
+        {
+            return this;
+        }
+
+        return this with { Status = ClusterStatus.Degraded, Reason = $"Critical incident {critical.Id} is open: {critical.Title}." };
+    }
+
     public ClusterStatus Of(ShardId shard) => Shards.GetValueOrDefault(shard, ClusterStatus.Ok);
 }

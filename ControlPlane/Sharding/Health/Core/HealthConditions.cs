@@ -100,6 +100,7 @@ internal static class HealthConditions
     {
         var impact = NodeAlerts.ImpactOf(problem);
         var ofOwnNode = impact == Impact.None ? ConditionTable.NodeWarning : ConditionTable.NodeFault;
+        ofOwnNode = problem.Title == NodeProblem.LostWrites ? ConditionTable.DataLost : ofOwnNode;
         var rule = problem.Kind is { } kind ? ConditionTable.Of(kind) : ofOwnNode;
         return rule.On(node.Member.Name, $"{problem.Title} on {node.Member.Name}", problem.Detail) with
         {

@@ -30,7 +30,7 @@ internal static class FillPlanner
 
         var changing = DrainBook.Open(state).ToDictionary(c => c.Group, DrainBook.Target);
         var groups = state.Map.Shards.Select(s => new Group(s.Id, [.. changing.GetValueOrDefault(GroupId.Of(s.Id)) ?? s.Replicas], s.PreferredLeader, changing.ContainsKey(GroupId.Of(s.Id)))).ToList();
-        var zones = state.Nodes.ToDictionary(n => n.Id, n => n.Member.Zone);
+        var zones = state.Nodes.ToDictionary(n => n.Id, n => n.Member.FailureDomain());
         var (replicas, leads) = (groups.Sum(g => g.Replicas.Count) / takers.Count, groups.Count / takers.Count);
         var moves = new List<ReplicaMove>();
         while (Next(true, leads, g => g.Leader) is { } lead)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.Shared.Security;
 
 namespace ShardConsole.ControlPlane.Sharding.Members.Core;
 
@@ -29,7 +30,10 @@ internal static class JoinCommand
         var number = Enumerable.Range(1, names.Count + 1).First(i => !names.Contains(Name(i)));
         var place = isHere ? string.Create(
             CultureInfo.InvariantCulture, $"--client-port {FirstPort + number} --peer-port {FirstPort + 100 + number} --gossip-port {FirstPort + 200 + number} --admin-port {FirstPort + 300 + number}") : $"--bind {Address}";
-        var tls = isSecured ? " --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem" : "";
+        var tls = isSecured ? " --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane-certificate CA.pem" : "";
+
+        // Such a cluster's other nodes have accepted that too.
+        tls += (isSecured || isHere) && !Loopback.IsLeftInClearText(controlPlane) ? "" : " --insecure clear-text";
         var host = seed.Host.Contains(':', StringComparison.Ordinal) ? $"[{seed.Host}]" : seed.Host;
         return $"{(isHere ? Start(program) : "shardconsole node")} --name {Name(number)} --data data/{Name(number)} {place} --seed {host}:{seed.GossipPort}{tls} --control-plane {controlPlane}";
     }

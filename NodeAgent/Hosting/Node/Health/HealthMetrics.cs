@@ -1,6 +1,5 @@
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Replication.Groups;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Shared.Startup;
 
@@ -23,7 +22,7 @@ internal sealed class HealthMetrics(
             Gauge(
                 "shardconsole_replica_lag_entries", "Committed log entries that a replica lacks, for the groups that the node leads.",
                 (sample?.Lags ?? []).Select(lag =>
-                    new MetricSample([("group", lag.Group.ToString()), ("replica", NameOf(lag.Replica))], lag.Entries))),
+                    new MetricSample([("group", lag.Group.ToString()), ("replica", knowledge.NameOf(lag.Replica))], lag.Entries))),
             Gauge(
                 "shardconsole_migrations", "Migrations under way, as the node's replica of the meta group knows them.",
                 Enum.GetValues<MigrationPhase>().Where(phase => !phase.IsEnded())
@@ -41,6 +40,4 @@ internal sealed class HealthMetrics(
 
     private static Metric Gauge(string name, string help, IEnumerable<MetricSample> samples) =>
         new(name, help, MetricKind.Gauge, [.. samples]);
-
-    private string NameOf(NodeId node) => knowledge.Members.GetValueOrDefault(node)?.Name ?? node.ToString();
 }

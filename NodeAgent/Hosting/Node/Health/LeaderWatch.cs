@@ -14,7 +14,7 @@ internal sealed class LeaderWatch(long graceMs)
 
     private Dictionary<GroupId, (ulong Term, long? LeaderlessSince)> groups = [];
 
-    /// <summary>Terms that the groups have entered since they were first observed. Each election starts one.</summary>
+    /// <summary>How often a group was observed in a new term. Terms are not consecutive, so their difference is no count.</summary>
     public long Elections { get; private set; }
 
     /// <summary>Groups that have been without a leader for longer than the grace.</summary>
@@ -37,7 +37,7 @@ internal sealed class LeaderWatch(long graceMs)
         foreach (var (group, term, hasLeader) in seen)
         {
             var (lastTerm, since) = before.GetValueOrDefault(group, (term, null));
-            Elections += term > lastTerm ? (long)(term - lastTerm) : 0;
+            Elections += term > lastTerm ? 1 : 0;
             groups[group] = (term, hasLeader ? null : since ?? nowMs);
         }
 

@@ -26,9 +26,11 @@ internal sealed partial class NodeHealthMonitor(
 
     /// <summary>What the control plane shows as alerts. Whatever fails /health degrades the cluster's status.</summary>
     public IReadOnlyList<NodeProblem> Problems =>
-        (host.NotServing is { } reason ? new NodeProblem("Node error", reason) : raft.Latest?.NoQuorum) is { } problem
+        (host.NotServing is { } reason ? new NodeProblem(ErrorTitle, reason) : raft.Latest?.NoQuorum) is { } problem
             ? [problem with { IsFault = false, Impact = Impact.Degraded }, .. Local()]
             : [.. Local()];
+
+    private string ErrorTitle => host.HoldsLostWrites ? NodeProblem.LostWrites : "Node error";
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -52,7 +54,6 @@ internal sealed partial class NodeHealthMonitor(
         NodeProblems.OfDisk(folder, host.Writer.IsDiskFull, disk),
         NodeProblems.OfDiskSpeed(folder, host.Disk),
         raft.Latest is { } sample && !host.Loop.HasEnded ? NodeProblems.OfLoop(host.Loop.Now - sample.AtMs) : null,
-        NodeProblems.OfPassword(options),
     }.OfType<NodeProblem>().Concat(certificates.Problems);
 
     // NodeHost logs its own errors.

@@ -1,5 +1,3 @@
-using System.Net;
-using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.Shared.Contracts;
 
@@ -14,12 +12,6 @@ internal static class NodeProblems
     private const long LowFreeBytes = 1L << 30;
     private const long StalledAfterMs = 10_000;
     private const string DiskRemedy = "Check the device and the kernel log. The node recovers without a restart.";
-
-    public static NodeProblem? OfPassword(NodeOptions options) =>
-        options.Password.Length > 0 || IPAddress.IsLoopback(options.BindAddress) ? null : new(
-            "No client password",
-            $"Anyone who can reach {options.Bind} port {options.ClientPort} can read and delete all data. "
-            + "Set SHARDCONSOLE_PASSWORD (or --password) to the same value on every node.");
 
     /// <param name="isFull">A write is waiting for space.</param>
     /// <param name="space">Null if the file system does not tell.</param>

@@ -224,6 +224,10 @@ internal sealed class BlockingCall
         }
 
         session.Unblock = asError => !IsBeingServed() && stop.TrySetResult(asError ? Error(Unblocked) : nil);
+
+        // The connection sets WhenBlocked and then reads Unblock, so one of the two sides sees the other.
+        Interlocked.MemoryBarrier();
+        session.WhenBlocked?.TrySetResult();
     }
 
     private bool IsBeingServed() =>

@@ -1,6 +1,8 @@
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Commands.Scripts;
+using ShardConsole.NodeAgent.Redis.Lua;
 using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Functions;
 
@@ -26,12 +28,12 @@ internal sealed class FunctionCommands : ICommandFamily
                 {
                     Name = "function|load", Arity = -3, Since = Since, Summary = "Creates a library.", Group = Group,
                     Flags = CommandFlags.Write | CommandFlags.DenyOom | CommandFlags.NoScript,
-                    Late = ScriptCommands.WithoutKeys((_, command) => new LibraryLoad(command), "function|load"),
+                    Late = (client, args, _, _) => new LibraryLoad(CommandEncoder.Encode(args)).ExecuteAsync(client),
                 },
                 Row("delete", 3, Writes, "Deletes a library and its functions.", Delete),
                 Row("flush", -2, Writes, "Deletes all libraries and functions.", Flush),
-                Row("list", -2, Reads, "Returns information about all libraries.", List),
-                Row("kill", 2, CommandFlags.NoScript, "Terminates functions during execution.", ScriptCommands.Kill),
+                Row("list", -2, Reads, "Returns information about all libraries.", Immediate(List)),
+                Row("kill", 2, CommandFlags.NoScript, "Terminates functions during execution.", Immediate(ScriptCommands.Kill)),
                 Help.Row("function", Group, Since,
                     "LOAD [REPLACE] <FUNCTION CODE>", "    Create a new library with the given code.",
                     "DELETE <LIBRARY NAME>", "    Delete the given library.",
@@ -42,52 +44,47 @@ internal sealed class FunctionCommands : ICommandFamily
         },
     ];
 
-    private static CommandSpec Row(
-        string name, int arity, CommandFlags flags, string summary, Action<ClientServices, CommandArgs, RespWriter> run) => new()
-        {
-            Name = "function|" + name,
-            Arity = arity,
-            Since = Since,
-            Summary = summary,
-            Group = Group,
-            Flags = flags,
-            Node = (client, args, reply) =>
-            {
-                try
-                {
-                    run(client.Services, args, reply);
-                }
-                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-                {
-                    reply.Error($"ERR {e.Message}");
-                }
-
-                return NodeVerdict.Replied;
-            },
-        };
-
-    private static void Delete(ClientServices services, CommandArgs args, RespWriter reply)
+    private static CommandSpec Row(string name, int arity, CommandFlags flags, string summary, NodeCommand run) => new()
     {
-        if (services.Libraries.Remove(Encoding.Latin1.GetString(args[2])))
-        {
-            reply.Ok();
-        }
-        else
+        Name = "function|" + name,
+        Arity = arity,
+        Since = Since,
+        Summary = summary,
+        Group = Group,
+        Flags = flags,
+        ReadsLibraries = name == "list",
+        Node = run,
+    };
+
+    private static NodeCommand Immediate(Action<ClientServices, CommandArgs, RespWriter> run) => (client, args, reply) =>
+    {
+        run(client.Services, args, reply);
+        return NodeVerdict.Replied;
+    };
+
+    private static NodeVerdict Delete(ClientContext client, CommandArgs args, RespWriter reply)
+    {
+        // A name is part of its library's source.
+        if (args[2].Length > LuaTranslator.MaxSourceBytes)
         {
             reply.Error("ERR Library not found");
+            return NodeVerdict.Replied;
         }
+
+        client.Continuation = client.Services.Libraries.ChangeAsync(new DeleteLibrary(Encoding.Latin1.GetString(args[2])));
+        return NodeVerdict.Await;
     }
 
-    private static void Flush(ClientServices services, CommandArgs args, RespWriter reply)
+    private static NodeVerdict Flush(ClientContext client, CommandArgs args, RespWriter reply)
     {
         if (!ScriptCommands.IsFlushMode(args))
         {
             reply.Error("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-            return;
+            return NodeVerdict.Replied;
         }
 
-        services.Libraries.Clear();
-        reply.Ok();
+        client.Continuation = client.Services.Libraries.ChangeAsync(new FlushLibraries());
+        return NodeVerdict.Await;
     }
 
     private static void List(ClientServices services, CommandArgs args, RespWriter reply)
@@ -110,7 +107,8 @@ internal sealed class FunctionCommands : ICommandFamily
             }
         }
 
-        var libraries = services.Libraries.All.Where(l => GlobPattern.Matches(pattern, Encoding.Latin1.GetBytes(l.Name))).ToList();
+        var libraries = services.Libraries.Current.Set.All
+            .Where(library => GlobPattern.Matches(pattern, Encoding.Latin1.GetBytes(library.Name))).ToList();
         reply.Array(libraries.Count);
         foreach (var library in libraries)
         {
@@ -121,21 +119,22 @@ internal sealed class FunctionCommands : ICommandFamily
             WriteFunctions(library, reply);
             if (withCode)
             {
-                Field("library_code", library.Code, reply);
+                reply.Bulk("library_code"u8);
+                reply.Bulk(library.Code);
             }
         }
     }
 
-    private static void WriteFunctions(Library library, RespWriter reply)
+    private static void WriteFunctions(StoredLibrary library, RespWriter reply)
     {
-        reply.Array(library.Functions.Count);
+        reply.Array(library.Functions.Length);
         foreach (var function in library.Functions)
         {
             reply.Map(3);
             Field("name", function.Name, reply);
             Field("description", function.Description, reply);
             reply.Bulk("flags"u8);
-            reply.Set(function.Flags.Count);
+            reply.Set(function.Flags.Length);
             foreach (var flag in function.Flags)
             {
                 reply.Simple(flag);

@@ -1,10 +1,11 @@
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Commands.Scripts;
 using ShardConsole.NodeAgent.Redis.Lua;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Functions;
 
-/// <summary>A library of functions. Persisted as JSON.</summary>
+/// <summary>A library as FUNCTION LOAD parses it, and as <see cref="LibraryFile"/> holds it in JSON.</summary>
 /// <param name="Code">The source with its shebang, one character per byte.</param>
 internal sealed record Library(string Name, string Code, IReadOnlyList<LuaFunction> Functions)
 {
@@ -35,9 +36,8 @@ internal sealed record Library(string Name, string Code, IReadOnlyList<LuaFuncti
     }
 
     /// <summary>The source as the sandbox compiles it.</summary>
-    public Script ToScript()
-    {
-        var source = Encoding.Latin1.GetBytes(Code);
-        return new Script(Script.ShaOf(source), source[Code.IndexOf('\n')..], Flags: null);
-    }
+    public static Script ScriptOf(byte[] source) => new(Script.ShaOf(source), source[Array.IndexOf(source, (byte)'\n')..], Flags: null);
+
+    public StoredLibrary ToStored() => new(
+        Name, Encoding.Latin1.GetBytes(Code), [.. Functions.Select(f => new StoredFunction(f.Name, [.. f.Flags], f.Description))]);
 }

@@ -66,6 +66,7 @@ internal sealed class ScriptCommands : ICommandFamily
         Level = WriteBatch.Level,
         MovableKeys = FindKeys,
         Fetch = name.StartsWith("evalsha", StringComparison.Ordinal) ? ScriptJob.FetchAsync : null,
+        ReadsLibraries = name.StartsWith("fcall", StringComparison.Ordinal),
         Job = create,
         Late = WithoutKeys(create, name),
     };

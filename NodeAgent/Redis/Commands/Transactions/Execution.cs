@@ -46,6 +46,12 @@ internal static class Execution
             return JobReplies.Error(Replies.CrossSlot);
         }
 
+        // A library may have been replaced since the command was queued.
+        if (commands.Exists(c => c.Spec.ReadsLibraries) && await client.Services.Libraries.ConfirmAsync() is { } unconfirmed)
+        {
+            return Failed(client, watch, unconfirmed);
+        }
+
         if (!needsJob)
         {
             await Task.Yield();
@@ -56,14 +62,17 @@ internal static class Execution
         var (reply, error) = await JobRouter.RunAsync(client, job, slots.FirstOrDefault(CommandKeys.NoSlot), "exec", bytes);
         if (error is not null)
         {
-            // Client libraries retry after these errors, but without the WATCH. After a failed watch they start over.
-            return watch is not null && Replies.IsRetried(error) && client.Services.View.CommandLevel >= WriteBatch.Level
-                ? Aborted(protocol)
-                : JobReplies.Error(error);
+            return Failed(client, watch, error);
         }
 
         return job.Ends is { } ends ? await JoinAsync(client, commands, reply!, ends) : reply!;
     }
+
+    // Client libraries retry after these errors, but without the WATCH. After a failed watch they start over.
+    private static byte[] Failed(ClientContext client, Watch? watch, string error) =>
+        watch is not null && Replies.IsRetried(error) && client.Services.View.CommandLevel >= WriteBatch.Level
+            ? Aborted(client.Session.Protocol)
+            : JobReplies.Error(error);
 
     private static async Task<byte[]> JoinAsync(ClientContext client, List<QueuedCommand> commands, byte[] replies, int[] ends)
     {

@@ -41,10 +41,14 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 [JsonDerivedType(typeof(NoteBorn), "born")]
 [JsonDerivedType(typeof(RemoveShard), "removeShard")]
 [JsonDerivedType(typeof(RetryMigration), "retry")]
+[JsonDerivedType(typeof(LoadLibrary), "loadLibrary")]
+[JsonDerivedType(typeof(DeleteLibrary), "deleteLibrary")]
+[JsonDerivedType(typeof(FlushLibraries), "flushLibraries")]
+[JsonDerivedType(typeof(ImportLibraries), "importLibraries")]
 internal abstract record MetaCommand(long UnixMs)
 {
     /// <summary>Highest level that this version reads. Raised by one with each release that adds a kind, or a write command of clients (<see cref="CommandSpec.Level"/>).</summary>
-    public const int NewestLevel = 7;
+    public const int NewestLevel = 8;
 
     /// <summary>Level that every member must read before this may be written; 1 is what all versions read.</summary>
     [JsonIgnore]

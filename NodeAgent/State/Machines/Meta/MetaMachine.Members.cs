@@ -99,6 +99,11 @@ internal sealed partial class MetaMachine
             return Refused(0, "stale", $"The level is {State.Level} already.");
         }
 
+        if (State.Level < LibraryCommand.FirstLevel && command.To >= LibraryCommand.FirstLevel)
+        {
+            State = State with { Libraries = LibraryRules.AwaitImports(State.Libraries, State.Members) };
+        }
+
         State = State with { Level = command.To };
         return new MetaResult(Accepted(0), [], false);
     }

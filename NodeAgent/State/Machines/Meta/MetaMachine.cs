@@ -85,6 +85,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         RemoveShard c => Remove(c),
         MemberLeft c => Leave(c),
         DrainMember c => Drain(c, index),
+        LibraryCommand c => ChangeLibraries(c),
         RaiseLevel c => Raise(c, index),
         AdmitMigration c => On(c.Migration, r => Admit(r, c, index)),
         NoteImporting c => On(c.Migration, r => Imported(r, c, index)),
@@ -131,6 +132,13 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
 
         State = State with { Limits = l };
         return new MetaResult(Accepted(0), Concerned(), false);
+    }
+
+    private MetaResult ChangeLibraries(LibraryCommand command)
+    {
+        var (libraries, answer) = LibraryRules.Apply(State, command);
+        State = State with { Libraries = libraries };
+        return new MetaResult(answer, [], false);
     }
 
     private ImmutableArray<ShardId> Concerned() => [.. State.Migrations.Values.SelectMany(m => new[] { m.From, m.To }).Distinct().Order()];

@@ -78,6 +78,9 @@ internal sealed record MetaState
     /// <summary>The highest number that a removed shard had; 0: none was removed. Numbers are never given again.</summary>
     public ushort LastRemoved { get; init; }
 
+    /// <summary>The function libraries.</summary>
+    public LibrarySet Libraries { get; init => field = value ?? LibrarySet.Empty; } = LibrarySet.Empty;
+
     /// <summary>Commands up to this <see cref="MetaCommand.Level"/> may be written: every member reads them. Never falls.</summary>
     public int Level { get; init => field = Math.Max(1, value); } = 1;
 

@@ -68,6 +68,9 @@ internal sealed class SegmentReplica(SegmentId id)
     /// </summary>
     public ShardId DecidedOwner { get; set; }
 
+    /// <summary>The node's timestamp when it applied the segment's last handover to another shard. Of this replica only.</summary>
+    public long? LeftAt { get; set; }
+
     /// <summary>
     /// Whether the leader of the shard that holds this replica may serve the segment. Owned, or given to it by M's Commit with the copy Ready: then nobody else ever serves it
     /// again, the copy is complete, and Activate is the only entry that can follow. Reads need not wait for it, and writes stand behind it in the log;

@@ -4,6 +4,12 @@
 bind: 0.0.0.0
 data: /data/control-plane
 name: {{ $v.name | default .Release.Name | quote }}
+{{- if $v.tls.enabled }}
+tls-certificate: /etc/tls/tls.crt
+tls-key: /etc/tls/tls.key
+{{- else }}
+insecure: clear-text
+{{- end }}
 {{- if $v.nodes.enabled }}
 {{- $seeds := list }}
 {{- range until 3 }}
@@ -12,6 +18,9 @@ name: {{ $v.name | default .Release.Name | quote }}
 local-nodes: "0"
 seed-admin: {{ join "," $seeds | quote }}
 cluster-key-file: /etc/shardconsole/cluster.key
+{{- if $v.tls.enabled }}
+node-ca: /etc/tls/ca.crt
+{{- end }}
 {{- else }}
 fleet: redis
 redis: {{ required "valkey.address is empty. Set it to HOST:PORT of a server." $v.valkey.address | quote }}
@@ -90,6 +99,10 @@ valkey-password: {{ $v.valkey.passwordSecret | quote }}
 valkey-ca: {{ $v.valkey.caSecret | quote }}
 valkey-certificate: {{ $v.valkey.certificateSecret | quote }}
 {{- end }}
+{{- if $v.tls.enabled }}
+tls: {{ include "tlsSecret" . | quote }}
+{{- end }}
+database-ca: {{ $v.database.caSecret | quote }}
 oidc: {{ $v.oidc.clientSecret | quote }}
 admin: {{ $v.adminSecret | quote }}
 {{- if $v.peers }}

@@ -12,6 +12,14 @@ app.kubernetes.io/component: {{ last . }}
 {{ .Values.nodes.clusterKeySecret | default (print .Release.Name "-cluster-key") }}
 {{- end }}
 
+{{- define "tlsSecret" -}}
+{{ .Values.tls.secret | default (print .Release.Name "-tls") }}
+{{- end }}
+
+{{- define "scheme" -}}
+{{ ternary "https" "http" .Values.tls.enabled }}
+{{- end }}
+
 {{- define "scaledSet" -}}
 {{ ternary (print .Release.Name "-node") .Values.scaling.statefulSet .Values.nodes.enabled }}
 {{- end }}
@@ -21,7 +29,6 @@ app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
 {{- define "podDefaults" -}}
-# Service links would set variables that begin with SHARDCONSOLE_, which are read as options.
 enableServiceLinks: false
 {{- with .Values.image.pullSecret }}
 imagePullSecrets:
@@ -69,25 +76,29 @@ spec:
       {{- include "labels" . | nindent 6 }}
 {{- end }}
 
-{{/* The argument is a list of the port's name and the tries that a start may take. */}}
+{{/* The argument is a list of the root context, the port's name and the tries that a start may take. */}}
 {{- define "probes" -}}
+{{- $scheme := include "scheme" (first .) | upper -}}
 startupProbe:
   httpGet:
     path: /live
-    port: {{ first . }}
+    port: {{ index . 1 }}
+    scheme: {{ $scheme }}
   periodSeconds: 5
   failureThreshold: {{ last . }}
 livenessProbe:
   httpGet:
     path: /live
-    port: {{ first . }}
+    port: {{ index . 1 }}
+    scheme: {{ $scheme }}
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
 readinessProbe:
   httpGet:
     path: /health
-    port: {{ first . }}
+    port: {{ index . 1 }}
+    scheme: {{ $scheme }}
   periodSeconds: 5
   timeoutSeconds: 3
 {{- end }}

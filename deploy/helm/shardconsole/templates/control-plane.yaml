@@ -14,6 +14,7 @@ spec:
   ports:
     - name: console
       port: 5080
+      appProtocol: {{ include "scheme" . }}
 {{- if $v.database.urlSecret }}
 ---
 {{ include "disruptionBudget" $self }}
@@ -58,6 +59,10 @@ spec:
             {{- include "fieldVariable" (list "POD_IP" "status.podIP") | nindent 12 }}
             {{- include "secretVariable" (list "SHARDCONSOLE_Database__Url" . "url") | nindent 12 }}
             {{- end }}
+            {{- if $v.database.caSecret }}
+            - name: PGSSLROOTCERT
+              value: /etc/database-ca/ca.crt
+            {{- end }}
             {{- if and $v.scaling.enabled $v.scaling.operator }}
             - name: RESIZE_RESOURCE
               value: {{ $v.scaling.namespace | default "$(POD_NAMESPACE)" }}/{{ $v.scaling.resource }}
@@ -74,7 +79,7 @@ spec:
           ports:
             - name: console
               containerPort: 5080
-          {{- include "probes" (list "console" 120) | nindent 10 }}
+          {{- include "probes" (list . "console" 120) | nindent 10 }}
           resources:
             {{- toYaml $v.resources | nindent 12 }}
           {{- include "containerSecurity" . | nindent 10 }}

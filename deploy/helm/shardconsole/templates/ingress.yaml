@@ -4,7 +4,8 @@ apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: {{ $.Release.Name }}
-  {{- with .annotations }}
+  {{- $backend := ternary (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") dict $.Values.tls.enabled }}
+  {{- with merge dict .annotations $backend }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -16,6 +17,8 @@ spec:
   tls:
     - hosts: [{{ quote .host }}]
       secretName: {{ .tlsSecret }}
+  {{- else if and .requireTls $.Values.tls.enabled }}
+  {{- fail "An Ingress without ingress.tlsSecret would send passwords in clear text. Name the Secret with its certificate, or set ingress.requireTls=false if TLS ends elsewhere." }}
   {{- end }}
   rules:
     - host: {{ required "An Ingress needs ingress.host, such as shards.example.com." .host | quote }}

@@ -17,6 +17,15 @@ spec:
   endpoints:
     - port: {{ $port }}
       interval: 15s
+      {{- if $.Values.tls.enabled }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ $.Release.Name }}-control-plane
+        ca:
+          secret:
+            name: {{ include "tlsSecret" $ }}
+            key: ca.crt
+      {{- end }}
       relabelings:
         # The rules and the dashboards select by this name.
         - targetLabel: job

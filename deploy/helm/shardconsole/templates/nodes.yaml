@@ -2,7 +2,12 @@
 {{- $v := .Values.nodes }}
 {{- $self := list . "node" }}
 {{- $name := print .Release.Name "-node" }}
-{{- $running := and .Values.scaling.enabled (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- $tls := .Values.tls.enabled }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and $installed (ne $tls (contains "--tls-ca=" (toJson $installed.spec))) }}
+{{- fail (printf "The running nodes do not match tls.enabled=%t, and nodes with and without TLS cannot talk. Set tls.enabled=%t, or stop all nodes first: kubectl delete statefulset %s (its volumes stay)." $tls (not $tls) $name) }}
+{{- end }}
+{{- $running := and .Values.scaling.enabled $installed }}
 {{- /* Leaving "replicas" out of a set that was installed with it would reset it to one pod. */}}
 {{- $keepsCount := and $running (not (dig "metadata" "annotations" "shardconsole/replicas" "" $running)) }}
 apiVersion: v1
@@ -79,7 +84,15 @@ spec:
             - --data=/data/node
             - --cluster-key-file=/etc/shardconsole/cluster.key
             - --cpu-millicores=$(CPU_MILLICORES)
-            - --control-plane=http://{{ .Release.Name }}-control-plane:5080
+            - --control-plane={{ include "scheme" . }}://{{ .Release.Name }}-control-plane:5080
+            {{- if $tls }}
+            - --control-plane-certificate=/etc/tls/ca.crt
+            - --tls-certificate=/etc/tls/tls.crt
+            - --tls-key=/etc/tls/tls.key
+            - --tls-ca=/etc/tls/ca.crt
+            {{- else }}
+            - --insecure=clear-text
+            {{- end }}
           env:
             {{- include "fieldVariable" (list "POD_NAME" "metadata.name") | nindent 12 }}
             {{- include "fieldVariable" (list "POD_NAMESPACE" "metadata.namespace") | nindent 12 }}
@@ -102,8 +115,8 @@ spec:
               protocol: UDP
             - name: admin
               containerPort: 7301
-          # A node loads all its data before it listens, so it gets an hour to start. With --tls-ca, each probe needs "scheme: HTTPS".
-          {{- include "probes" (list "admin" 720) | nindent 10 }}
+          # A node loads all its data before it listens, so it gets an hour to start.
+          {{- include "probes" (list . "admin" 720) | nindent 10 }}
           resources:
             {{- toYaml $v.resources | nindent 12 }}
           {{- include "containerSecurity" . | nindent 10 }}
@@ -115,6 +128,11 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            {{- if $tls }}
+            - name: tls
+              mountPath: /etc/tls
+              readOnly: true
+            {{- end }}
       volumes:
         - name: cluster-key
           secret:
@@ -122,5 +140,11 @@ spec:
             defaultMode: 0440
         - name: tmp
           emptyDir: {}
+        {{- if $tls }}
+        - name: tls
+          secret:
+            secretName: {{ include "tlsSecret" . }}
+            defaultMode: 0440
+        {{- end }}
   {{- include "volumeClaim" (list . $v.storage) | nindent 2 }}
 {{- end }}

@@ -113,6 +113,7 @@ public sealed class ApiServer : IAsyncLifetime
         app = builder.Build();
         PathBase.Use(app, Prefix);
         TrustedProxies.Use(app, Security.TrustedProxies);
+        SecureCookies.Use(app);
         SecurityHeaders.Use(app);
         app.UseApiErrors();
         app.UseRouting();
@@ -124,6 +125,7 @@ public sealed class ApiServer : IAsyncLifetime
         HeatmapEndpoint.Map(app);
         SharedEndpoints.Use(app, Servers?.Capabilities ?? FleetCapabilities.All);
         await app.StartAsync();
+        await AddOwnerAsync("test");
         var keys = app.Services.GetRequiredService<ApiKeyStore>();
         foreach (var role in Roles.All)
         {
@@ -168,9 +170,22 @@ public sealed class ApiServer : IAsyncLifetime
     /// <summary>The key of a role.</summary>
     internal string KeyOf(string role) => secrets[role];
 
-    /// <summary>A key of its own.</summary>
-    internal async Task<string> NewKeyAsync(string role, Actor by, params string[] scopes) =>
-        (await app!.Services.GetRequiredService<ApiKeyStore>().CreateAsync($"bound {Interlocked.Increment(ref made)}", role, scopes, by, TimeSpan.FromDays(1), null, default)).Secret;
+    /// <summary>A key of its own. Its owner is added as an administrator, unless that user exists.</summary>
+    internal async Task<string> NewKeyAsync(string role, Actor by, params string[] scopes)
+    {
+        await AddOwnerAsync(by.Person);
+        var name = $"bound {Interlocked.Increment(ref made)}";
+        return (await Of<ApiKeyStore>().CreateAsync(name, role, scopes, by, TimeSpan.FromDays(1), null, default)).Secret;
+    }
+
+    internal Task AddOwnerAsync(string name) => Of<UserStore>().AddAsync(name, "the owner of a key", Roles.Administrator, default);
+
+    /// <summary>Leaves no user, as at the first start. The keys stop working.</summary>
+    internal async Task RemoveUsersAsync()
+    {
+        await using var db = World.Database.CreateDbContext();
+        await db.Users.ExecuteDeleteAsync();
+    }
 
     /// <summary>Sends a request with a key of the role (none where it is null) and reads the answer.</summary>
     internal async Task<Answer> SendAsync(string method, string path, string? role = Roles.Operator, string? json = null, params (string Name, string Value)[] headers)

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -13,8 +14,11 @@ namespace ShardConsole.Unit.ControlPlane.Api;
 
 public sealed class ClusterFeedTests : IDisposable
 {
+    private const string End = "end";
+
     private readonly PlanWorld world = new();
-    private readonly RecordingHub hub = new();
+    private readonly HubSubscribers hub = new(NullLogger<HubSubscribers>.Instance);
+    private readonly Channel<HubEvent> received = Channel.CreateUnbounded<HubEvent>();
     private readonly ClusterFeed feed;
     private Func<ClusterSummary, ClusterSummary> shape = summary => summary;
 
@@ -24,6 +28,8 @@ public sealed class ClusterFeedTests : IDisposable
         ApiJson.Configure(json.Value.PayloadSerializerOptions);
         var cluster = new FakeCluster(world.Fleet) { Shape = summary => shape(summary) };
         feed = new ClusterFeed(cluster, world.Desk, hub, json, new ApiOptions(), world.Real, NullLogger<ClusterFeed>.Instance);
+        hub.Add("reader", e => received.Writer.WriteAsync(e).AsTask(), () => received.Writer.Complete());
+        hub.ChangeTopics("reader", _ => [.. ClusterHub.Topics, End]);
     }
 
     public void Dispose() => world.Dispose();
@@ -82,53 +88,34 @@ public sealed class ClusterFeedTests : IDisposable
         Assert.Equal(["changed 5", $"plan {plan.Id}"], await PushAsync());
     }
 
+    [Fact]
+    public async Task A_subscriber_that_stops_reading_delays_no_other_and_is_closed_at_the_limit()
+    {
+        var aborts = 0;
+        hub.Add("stalled", _ => new TaskCompletionSource().Task, () => aborts++);
+        hub.ChangeTopics("stalled", _ => [ClusterFeed.Changed]);
+
+        for (var push = 1; push <= HubSubscribers.MaxQueuedPushes + 5; push++)
+        {
+            Assert.Equal($"changed {push}", (await PushAsync())[0]);
+            Assert.True(aborts == 0 || push > HubSubscribers.MaxQueuedPushes);
+        }
+
+        Assert.Equal(1, aborts);
+    }
+
     private async Task<List<string>> PushAsync()
     {
-        hub.Sent.Clear();
         await feed.PushAsync(default);
-        return [.. hub.Sent];
+        hub.Publish([new HubEvent(End, "")]);
+        return await received.Reader.ReadAllAsync().TakeWhile(e => e.Topic != End).Select(Describe).ToListAsync();
     }
 
-    private sealed class RecordingHub : IHubContext<ClusterHub>, IHubClients
+    private static string Describe(HubEvent e) => e.Payload switch
     {
-        public List<string> Sent { get; } = [];
-
-        public IHubClients Clients => this;
-
-        public IGroupManager Groups => throw new NotSupportedException();
-
-        public IClientProxy All => throw new NotSupportedException();
-
-        public IClientProxy AllExcept(IReadOnlyList<string> excludedConnectionIds) => throw new NotSupportedException();
-
-        public IClientProxy Client(string connectionId) => throw new NotSupportedException();
-
-        IClientProxy IHubClients<IClientProxy>.Clients(IReadOnlyList<string> connectionIds) => throw new NotSupportedException();
-
-        public IClientProxy Group(string groupName) => new Recorder(Sent, groupName);
-
-        public IClientProxy GroupExcept(string groupName, IReadOnlyList<string> excludedConnectionIds) => throw new NotSupportedException();
-
-        IClientProxy IHubClients<IClientProxy>.Groups(IReadOnlyList<string> groupNames) => throw new NotSupportedException();
-
-        public IClientProxy User(string userId) => throw new NotSupportedException();
-
-        public IClientProxy Users(IReadOnlyList<string> userIds) => throw new NotSupportedException();
-    }
-
-    private sealed class Recorder(List<string> sent, string group) : IClientProxy
-    {
-        public Task SendCoreAsync(string method, object?[] args, CancellationToken cancellationToken = default)
-        {
-            Assert.Equal(group, method);
-            sent.Add(args[0] switch
-            {
-                long number => $"{method} {number}",
-                IReadOnlyList<MigrationRow> rows => $"{method} {string.Join(',', rows.Select(r => r.Status.Id))}",
-                PlanSummary plan => $"{method} {plan.Id}",
-                _ => method,
-            });
-            return Task.CompletedTask;
-        }
-    }
+        long number => $"{e.Topic} {number}",
+        IReadOnlyList<MigrationRow> rows => $"{e.Topic} {string.Join(',', rows.Select(r => r.Status.Id))}",
+        PlanSummary plan => $"{e.Topic} {plan.Id}",
+        _ => e.Topic,
+    };
 }

@@ -70,7 +70,7 @@ public sealed class HubClientTests
         await using var server = new ApiServer();
         await server.InitializeAsync();
         var keys = server.Of<ApiKeyStore>();
-        var (key, secret) = await keys.CreateAsync("dashboard", Roles.Viewer, "root", TimeSpan.FromDays(1), default);
+        var (key, secret) = await keys.CreateAsync("dashboard", Roles.Viewer, "test", TimeSpan.FromDays(1), default);
         await using var client = SocketClient(server, "Authorization", $"Bearer {secret}");
         var closed = await ListenAsync(client);
 

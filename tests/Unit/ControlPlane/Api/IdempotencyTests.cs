@@ -1,10 +1,12 @@
 using System.Text;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Api;
 using ShardConsole.ControlPlane.Api.Callers;
+using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Unit.Support;
 
@@ -66,21 +68,63 @@ public sealed class IdempotencyTests : IDisposable
     }
 
     [Fact]
-    public async Task Beyond_the_limits_the_oldest_requests_are_deleted()
+    public async Task Beyond_the_limit_a_new_key_is_refused_until_an_old_one_expires()
     {
         var store = Start(new ApiOptions { MaxIdempotencyKeys = 2 });
-        foreach (var name in new[] { "a", "b", "c" })
+        foreach (var name in new[] { "a", "b" })
         {
             await store.BeginAsync(name, "x");
             await store.CompleteAsync(name, Done);
+            time.Advance(TimeSpan.FromHours(1));
         }
 
-        Assert.Equal([ClaimKind.Answered, ClaimKind.Answered], [(await store.BeginAsync("b", "x")).Kind, (await store.BeginAsync("c", "x")).Kind]);
-        Assert.Equal(ClaimKind.First, (await store.BeginAsync("a", "x")).Kind);
+        var refused = await store.BeginAsync("c", "x");
+
+        Assert.Equal(ClaimKind.Answered, (await store.BeginAsync("a", "x")).Kind);
+        Assert.Equal((ClaimKind.Full, TimeSpan.FromHours(22)), (refused.Kind, refused.RetryAfter));
         time.Advance(TimeSpan.FromHours(24));
         await store.BeginAsync("d", "x");
         using var db = database.CreateDbContext();
         Assert.Equal(1, await db.IdempotencyKeys.CountAsync());
+    }
+
+    [Theory]
+    [InlineData("exception", 1)]
+    [InlineData("exception after an upload", 1)]
+    [InlineData("500", 1)]
+    [InlineData("503", 2)]
+    public async Task A_failed_request_is_repeated_only_if_it_was_certainly_not_executed(string failure, int expectedRuns)
+    {
+        var (filter, runs) = (new IdempotencyFilter(Start(), new ApiOptions()), 0);
+        await using var services = new ServiceCollection().AddLogging().BuildServiceProvider();
+        static async Task<IResult> ReadAndFailAsync(FileBody file)
+        {
+            await file.Content.CopyToAsync(Stream.Null);
+            throw new IOException("The disk is full.");
+        }
+
+        async Task<object?> SendAsync()
+        {
+            var http = new DefaultHttpContext { RequestServices = services };
+            (http.Request.Method, http.Request.Headers["Idempotency-Key"]) = ("POST", "k1");
+            return await filter.InvokeAsync(EndpointFilterInvocationContext.Create(http), async _ =>
+            {
+                runs++;
+                return failure switch
+                {
+                    "500" => Results.StatusCode(500),
+                    "503" => Results.StatusCode(503),
+                    "exception" => throw new IOException("The disk is full."),
+                    _ => await FileBody.ReadAsync(http, ReadAndFailAsync, default),
+                };
+            });
+        }
+
+        await Record.ExceptionAsync(SendAsync);
+        var again = await SendAsync();
+
+        Assert.Equal(expectedRuns, runs);
+        Assert.Equal(expectedRuns == 1 ? "outcome-unknown" : null, (again as ProblemHttpResult)?.ProblemDetails.Extensions["code"]);
     }
 
     [Fact]

@@ -131,13 +131,11 @@ public sealed class PagingTests(ApiServer server) : IClassFixture<ApiServer>
     }
 
     [Fact]
-    public async Task A_cursor_of_another_list_is_refused_and_goes_with_no_offset()
+    public async Task A_cursor_of_another_list_is_refused()
     {
         var cursor = PageCursor.Of("plans", 1, "x");
 
         Assert.Equal(["cursor"], (await server.SendAsync("GET", $"/api/v1/migrations?cursor={cursor}")).Fields);
-        Assert.Equal(["offset"], (await server.SendAsync("GET", $"/api/v1/plans?cursor={cursor}&offset=1")).Fields);
-        Assert.Equal(["before"], (await server.SendAsync("GET", $"/api/v1/audit?cursor={PageCursor.Of("audit", 5, "")}&before=1")).Fields);
     }
 
     private async Task<IReadOnlyList<JsonElement>> RowsAsync(string path) => [.. (await server.SendAsync("GET", path, Roles.Administrator)).Body.GetProperty("items").EnumerateArray()];

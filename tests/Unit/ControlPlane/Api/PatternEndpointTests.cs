@@ -11,7 +11,7 @@ public sealed class PatternEndpointTests(ApiServer server) : IClassFixture<ApiSe
     [InlineData("links?segment=9", 1, "lift", 4)]
     [InlineData("transitions?segment=9", 1, "probability", 0.5)]
     [InlineData("hot-keys", 2, "most", 10)]
-    [InlineData("hot-keys?offset=1&limit=1", 1, "least", 5)]
+    [InlineData("hot-keys?limit=1", 1, "most", 10)]
     public async Task Patterns_are_told_in_pages(string what, int items, string field, double value)
     {
         var answer = await server.SendAsync("GET", $"/api/v1/patterns/{what}", Roles.Viewer);
@@ -49,7 +49,7 @@ public sealed class PatternEndpointTests(ApiServer server) : IClassFixture<ApiSe
     [InlineData("links?segment=-1", "segment")]
     [InlineData("transitions", "segment")]
     [InlineData("hot-keys?limit=0", "limit")]
-    [InlineData("chains?offset=-1", "offset")]
+    [InlineData("chains?cursor=x", "cursor")]
     public async Task What_is_wrong_with_a_question_is_named_by_its_field(string what, string field)
     {
         var answer = await server.SendAsync("GET", $"/api/v1/patterns/{what}", Roles.Viewer);

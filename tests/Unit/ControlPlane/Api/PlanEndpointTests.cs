@@ -120,7 +120,6 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
     [InlineData("schedule", """{"when":"now","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"now\"")]
     [InlineData("schedule", """{"when":"window","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"window\"")]
     [InlineData("schedule", """{"when":"lowest-load","startAt":"2026-03-02T13:00:00Z"}""", "sets the start time itself")]
-    [InlineData("schedule", """{"when":"trough","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"trough\"")]
     public async Task A_start_that_would_be_passed_over_is_refused(string verb, string json, string problem)
     {
         var plan = await server.World.ProposeAsync(PlanWorld.Of($"passed over {verb} {json}", 8));
@@ -164,7 +163,7 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
 
         Assert.Equal([PlanWorld.Of("list 2", 2).Hash], Ids(waiting));
         Assert.Equal(1, first.Body.GetProperty("items").GetArrayLength());
-        Assert.Equal(1, first.Body.GetProperty("next").GetInt32());
+        Assert.NotNull(first.Body.GetProperty("cursor").GetString());
         Assert.DoesNotContain(plan.Id, Ids(waiting));
     }
 

@@ -42,13 +42,14 @@ public sealed class ReadEndpointTests(ApiServer server) : IClassFixture<ApiServe
     [Fact]
     public async Task Segments_come_in_pages_and_by_shard()
     {
-        var last = await server.SendAsync("GET", "/api/v1/segments?offset=60&limit=10");
+        var first = await server.SendAsync("GET", "/api/v1/segments?limit=50");
+        var last = await server.SendAsync("GET", $"/api/v1/segments?limit=50&cursor={first.Body.GetProperty("cursor")}");
         var ofShard = await server.SendAsync("GET", "/api/v1/segments?shard=s-02");
 
-        Assert.Equal([60, 61, 62, 63], Numbers(last, "id"));
-        Assert.Equal(JsonValueKind.Null, last.Body.GetProperty("next").ValueKind);
+        Assert.Equal(Enumerable.Range(50, 14), Numbers(last, "id"));
+        Assert.Equal(JsonValueKind.Null, last.Body.GetProperty("cursor").ValueKind);
         Assert.Equal([1, 3, 5, 7, 9, 11, 13, 15, 17, 19], Numbers(ofShard, "id"));
-        Assert.Equal((10, 32), (ofShard.Body.GetProperty("next").GetInt32(), ofShard.Body.GetProperty("total").GetInt32()));
+        Assert.Equal(32, ofShard.Body.GetProperty("total").GetInt32());
     }
 
     [Fact]
@@ -240,7 +241,7 @@ public sealed class ReadEndpointTests(ApiServer server) : IClassFixture<ApiServe
         }
 
         var first = await server.SendAsync("GET", "/api/v1/audit?limit=2");
-        var second = await server.SendAsync("GET", $"/api/v1/audit?limit=1&before={first.Body.GetProperty("next")}");
+        var second = await server.SendAsync("GET", $"/api/v1/audit?limit=1&cursor={first.Body.GetProperty("cursor")}");
 
         Assert.Equal(["2", "1"], Subjects(first));
         Assert.Equal(["0"], Subjects(second));

@@ -73,7 +73,7 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
 
     [Theory]
     [InlineData("GET", "/api/v1/segments?limit=abc", null, "limit")]
-    [InlineData("GET", "/api/v1/segments?limit=51&offset=-1", null, "offset,limit")]
+    [InlineData("GET", "/api/v1/segments?limit=51&cursor=x", null, "cursor,limit")]
     [InlineData("GET", "/api/v1/segments?shard=x", null, "shard")]
     [InlineData("GET", "/api/v1/segments/abc", null, "id")]
     [InlineData("GET", "/api/v1/search", null, "q")]
@@ -86,7 +86,7 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
     [InlineData("GET", "/api/v1/load?step=15", null, "step")]
     [InlineData("GET", "/api/v1/load?segments=3,64", null, "segments")]
     [InlineData("GET", "/api/v1/forecasts?metric=keys", null, "metric")]
-    [InlineData("GET", "/api/v1/audit?limit=0&before=0", null, "limit,before")]
+    [InlineData("GET", "/api/v1/audit?limit=0", null, "limit")]
     [InlineData("GET", "/api/v1/heatmap?metric=foo", null, "metric")]
     [InlineData("GET", "/api/v1/heatmap?height=0", null, "height")]
     [InlineData("POST", "/api/v1/plans/abcd/approve", """{"startsAt":"2030-01-01T00:00:00Z"}""", "startsAt")]
@@ -141,7 +141,12 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
     [Fact]
     public async Task What_is_refused_for_another_reason_than_the_role_is_titled_so()
     {
-        var answer = await server.SendAsync("POST", "/api/v1/setup", role: null, """{"code":"wrong","name":"ann","password":"correct horse battery"}""");
+        await using var fresh = new ApiServer();
+        await fresh.InitializeAsync();
+        await fresh.RemoveUsersAsync();
+
+        var answer = await fresh.SendAsync(
+            "POST", "/api/v1/setup", role: null, """{"code":"wrong","name":"ann","password":"correct horse battery"}""");
 
         Assert.Equal((403, "set-up-code", "Invalid link"), (answer.Status, answer.Code, answer.Body.GetProperty("title").GetString()));
         Assert.Equal(

@@ -114,8 +114,8 @@ public sealed class SettingsEndpointTests(ApiServer server) : IClassFixture<ApiS
         var back = await server.SendAsync("PUT", Path, Roles.Administrator, values);
         Assert.True(back.Status == 200, back.Body.GetRawText());
 
-        var forced = await server.SendAsync("PUT", Path, Roles.Administrator, """{"forecastModel":"theta"}""");
-        Assert.Equal((200, "theta"), (forced.Status, forced.Body.GetProperty("values").GetProperty("forecastModel").GetString()));
+        var forced = await server.SendAsync("PUT", Path, Roles.Administrator, """{"forecastModel":"arima"}""");
+        Assert.Equal((200, "arima"), (forced.Status, forced.Body.GetProperty("values").GetProperty("forecastModel").GetString()));
         await server.SendAsync("PUT", Path, Roles.Administrator, """{"forecastModel":"auto"}""");
     }
 

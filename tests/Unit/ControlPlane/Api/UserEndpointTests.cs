@@ -30,8 +30,7 @@ public sealed class UserEndpointTests(ApiServer server) : IClassFixture<ApiServe
     {
         await using var alone = new ApiServer();
         await alone.InitializeAsync();
-        var only = await alone.SendAsync("POST", Path, Roles.Administrator, """{"name":"root","password":"a long password 1","role":"administrator"}""");
-        var id = only.Body.GetProperty("id").GetInt64();
+        var id = (await alone.SendAsync("GET", Path, Roles.Administrator)).Body[0].GetProperty("id").GetInt64();
 
         Assert.Equal("conflict", (await alone.SendAsync("DELETE", $"{Path}/{id}", Roles.Administrator)).Code);
         Assert.Equal("conflict", (await alone.SendAsync("PATCH", $"{Path}/{id}", Roles.Administrator, """{"role":"viewer"}""")).Code);

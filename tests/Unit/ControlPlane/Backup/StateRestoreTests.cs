@@ -86,6 +86,29 @@ public sealed class StateRestoreTests : IDisposable
         Assert.Equal(("redis-1", MigrationPhase.Aborted), (folder.ClusterId, ledger!.Moves[1].Phase));
     }
 
+    [Theory]
+    [InlineData("keep", true)]
+    [InlineData("disable", false)]
+    public async Task Enabled_webhooks_are_restored_only_with_the_operators_choice(string choice, bool isEnabled)
+    {
+        await using (var source = world.Database.CreateDbContext())
+        {
+            source.Webhooks.AddRange(new WebhookRow { Name = "pager", Enabled = true }, new WebhookRow { Name = "retired" });
+            await source.SaveChangesAsync();
+        }
+
+        await SaveAsync("redis-1", snapshots: null);
+
+        Assert.Equal(2, await CommandLine.RunAsync(["restore", Saved, "--data", Data], error));
+        Assert.Contains("would notify these webhooks: pager. ", error.ToString());
+        Assert.Equal(0, await CommandLine.RunAsync(["restore", Saved, "--data", Data, "--webhooks", choice], error));
+
+        using var folder = DataFolder.Open(Data, exclusive: true);
+        await using var services = new ServiceCollection().AddData(folder).BuildServiceProvider();
+        await using var db = await services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>().CreateDbContextAsync();
+        Assert.Equal([isEnabled, false], await db.Webhooks.OrderBy(w => w.Name).Select(w => w.Enabled).ToListAsync());
+    }
+
     [Fact]
     public async Task A_second_backup_is_refused_until_the_client_of_the_first_has_gone()
     {
@@ -109,13 +132,15 @@ public sealed class StateRestoreTests : IDisposable
 
     private async Task SaveAndRestoreAsync(string clusterId, FakeShards? snapshots)
     {
+        await SaveAsync(clusterId, snapshots);
+        Assert.True(await CommandLine.RunAsync(["restore", Saved, "--data", Data], error) == 0, error.ToString());
+    }
+
+    private async Task SaveAsync(string clusterId, FakeShards? snapshots)
+    {
         Assert.Null(world.Database.Folder.Bind(clusterId, FakeShards.SegmentCount));
         world.Fleet.State = world.Fleet.State with { Map = new FakeShards().Map };
-        await using (var file = File.Create(Saved))
-        {
-            Assert.True((await Job(snapshots).RunAsync("ann", () => file, default)).Done);
-        }
-
-        Assert.True(await CommandLine.RunAsync(["restore", Saved, "--data", Data], error) == 0, error.ToString());
+        await using var file = File.Create(Saved);
+        Assert.True((await Job(snapshots).RunAsync("ann", () => file, default)).Done);
     }
 }

@@ -68,13 +68,12 @@ public sealed class ForecastCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Names_in_windows_1252_are_read_with_a_warning()
+    public async Task Names_that_are_not_utf8_are_refused_with_the_remedy()
     {
         var (code, error) = await RunAsync(Encoding.Latin1.GetBytes(Header + "K\u00f6ln,2026-03-01T00:00:00Z,1\n"), "--horizon", "1");
 
-        Assert.Equal(0, code);
-        Assert.Contains("line 2: the text is not UTF-8", error, StringComparison.Ordinal);
-        Assert.StartsWith("K\u00f6ln,1,", File.ReadAllLines(Output)[1], StringComparison.Ordinal);
+        Assert.Equal(2, code);
+        Assert.Contains("line 2: the text is not UTF-8; save the file as UTF-8", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -146,9 +145,8 @@ public sealed class ForecastCommandTests : IDisposable
 
     [Theory]
     [InlineData("arima")]
-    [InlineData("prophet")]
     [InlineData("holt-winters")]
-    [InlineData("theta")]
+    [InlineData("regression-log")]
     [InlineData("harmonic-log")]
     public async Task Each_expert_can_forecast_alone(string model)
     {
@@ -174,7 +172,7 @@ public sealed class ForecastCommandTests : IDisposable
     {
         await File.WriteAllTextAsync(Output, "before", TestContext.Current.CancellationToken);
 
-        var (code, _) = await RunAsync(Header + Rows("a", 40) + "broken\n", "--horizon", "1");
+        var (code, _) = await RunAsync(Header + Rows("a", 40) + "broken\nin\nfour\nrows\n", "--horizon", "1");
 
         Assert.Equal(2, code);
         Assert.Equal("before", await File.ReadAllTextAsync(Output, TestContext.Current.CancellationToken));

@@ -18,4 +18,15 @@ public sealed class ParseErrorsTests
         Assert.Equal(2, await CommandLine.RunAsync(arguments.Split(' '), error));
         Assert.Equal($"Cannot parse argument {expected} See --help.", error.ToString().TrimEnd());
     }
+
+    [Theory]
+    [InlineData("--quantile 0,9", "--quantile 0,9")]
+    [InlineData("capacity --factor 1,200", "--factor 1,200")]
+    public async Task A_comma_in_a_number_is_refused(string arguments, string expected)
+    {
+        using var error = new StringWriter();
+
+        Assert.Equal(2, await CommandLine.RunAsync(arguments.Split(' '), error));
+        Assert.Equal($"{expected} has a comma. Use a number such as 1200.5. See --help.", error.ToString().TrimEnd());
+    }
 }

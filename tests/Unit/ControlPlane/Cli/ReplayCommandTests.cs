@@ -31,6 +31,8 @@ public sealed class ReplayCommandTests
         var code = await CommandLine.RunAsync(["replay", log, "--endpoint", "127.0.0.1:1"], error);
 
         File.Delete(log);
-        Assert.Equal((2, "No node answers at 127.0.0.1:1. Name a running node with --endpoint."), (code, error.ToString().TrimEnd()));
+        Assert.Equal(
+            (2, "No node answers at 127.0.0.1:1. Name a running node with --endpoint. If it has a password, set SHARDCONSOLE_PASSWORD."),
+            (code, error.ToString().TrimEnd()));
     }
 }

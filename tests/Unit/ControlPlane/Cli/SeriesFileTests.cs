@@ -44,6 +44,33 @@ public sealed class SeriesFileTests
         Assert.StartsWith("line 4:", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a,@8,oops", "'oops' is not a number")]
+    [InlineData("a,2026-03-14T0,5", "'2026-03-14T0' is not a timestamp")]
+    [InlineData("a,@8,5,5", "more fields than the header")]
+    [InlineData("a,@8,\"5", "a quote is not closed")]
+    [InlineData(",@8,5", "names no series")]
+    public void An_unusable_row_in_a_sound_series_is_a_gap_and_a_warning(string row, string problem)
+    {
+        var (series, warnings) = Read($"{Header}a,@6,1\na,@7,2\n{row}\na,@9,3\n");
+
+        Assert.Equal(["a 01:00:00 2026-03-14 09:00:00Z 1 2 gap 3"], series);
+        Assert.Contains(warnings, w => w.StartsWith("line 4:", StringComparison.Ordinal) && w.Contains(problem, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(3, 10)]
+    [InlineData(5, 100)]
+    public void More_than_a_few_unusable_rows_are_refused(int few, int rows)
+    {
+        string Table(int bad) =>
+            Header + string.Concat(Enumerable.Range(0, rows).Select(i => $"a,{1773475200 + (60 * i)},{(i < bad ? "1.2 K" : "7")}\n"));
+
+        Assert.Single(Read(Table(few)).Series);
+        var error = Assert.Throws<InputException>(() => Read(Table(few + 1)));
+        Assert.Matches($"^line 2: '1.2 K' is not a number.*{few + 1} of {rows}, too many", error.Message);
+    }
+
     [Fact]
     public void A_series_without_values_does_not_stop_the_others()
     {
@@ -64,6 +91,8 @@ public sealed class SeriesFileTests
 
     [Theory]
     [InlineData("time\ta\n@8\t1,200\n", "--decimal")]
+    [InlineData("time\ta\n@8\t1.200\n", "--decimal Comma for 1200, or --decimal Point for 1.2")]
+    [InlineData("time;a\n@8;1,200\n", "--decimal Point for 1200, or --decimal Comma for 1.2")]
     [InlineData("time,a\n@8,1\n@8,2\n", "--zone")]
     [InlineData("time,a\n2026-03-29 02:30,1\n", "--input-zone")]
     [InlineData("time,a,b\n@8,1.2 K,3\n", "without units")]

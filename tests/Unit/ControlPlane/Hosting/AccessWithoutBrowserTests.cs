@@ -21,7 +21,7 @@ public sealed class AccessWithoutBrowserTests : IDisposable
 
     public AccessWithoutBrowserTests()
     {
-        users = new UserStore(database, new SecurityOptions(), TimeProvider.System, QuickPasswords.Hasher);
+        users = new UserStore(database, new SecurityOptions(), TimeProvider.System, QuickPasswords.Hasher, new());
         keys = new ApiKeyStore(database, TimeProvider.System);
         audit = new AuditTrail(database, TimeProvider.System);
     }

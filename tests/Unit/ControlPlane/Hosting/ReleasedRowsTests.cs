@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -97,10 +96,6 @@ public sealed class ReleasedRowsTests
         }
 
         Assert.Empty(await RunAsync([.. stored.Single(incident => incident.Id == 2).Conditions.Select(AsHolding)]));
-
-        // A standby of that version needs this field.
-        var memory = JsonNode.Parse((await db.Settings.SingleAsync(setting => setting.Name == "webhooks")).Value)!;
-        Assert.Equal(3, memory["lost"]!.AsArray().Count);
 
         var ends = await RunAsync([]);
         Assert.Equal(Enumerable.Repeat(EventPhase.Resolved, 4), ends.Select(e => e.Phase));

@@ -78,19 +78,6 @@ public sealed class PeerTests : IDisposable
         Assert.Contains(problem, entry.Problem);
     }
 
-    [Theory]
-    [InlineData("\"reachable\": false", "Down")]
-    [InlineData("\"reachable\": true, \"status\": \"degraded\"", "Degraded")]
-    public async Task An_older_peer_shows_its_status_and_plans(string fields, string status)
-    {
-        respond = (request, _) => request.RequestUri!.AbsolutePath.EndsWith("/brief", StringComparison.Ordinal) ? Json("{}", 404)
-            : Json($$"""{"clusterId": "c", "name": "n", "plansWaiting": 2, "now": "2026-03-04T00:00:00Z", {{fields}}}""");
-
-        var entry = await PollAsync();
-
-        Assert.Equal((PeerContact.Older, status, 2), (entry.Contact, $"{entry.Brief?.Status}", entry.Brief?.PlansWaiting));
-    }
-
     [Fact]
     public async Task What_a_peer_sends_is_limited()
     {

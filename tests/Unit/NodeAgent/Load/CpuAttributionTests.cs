@@ -78,8 +78,8 @@ public sealed class CpuAttributionTests
     [Fact]
     public void What_the_node_uses_by_itself_is_learned_from_buckets_that_served_nobody()
     {
-        var idle = new BucketTally([], 0, 0);
-        var busy = new BucketTally([Tally(1, 1, 1)], 0, 0);
+        var idle = new BucketTally([], 0);
+        var busy = new BucketTally([Tally(1, 1, 1)], 0);
         double After(double was, BucketTally tally, double process) => CpuAttribution.Idle(was, tally, process, new CpuAttributionOptions { IdleRiseMillicores = 0.5, IdleFall = 0.2 });
 
         // A young node that compiles its code is no measure of an old one's idling: up by a little, down by much.
@@ -87,7 +87,7 @@ public sealed class CpuAttributionTests
         Assert.Equal(15.1, After(15, idle, 15.1), 1e-9);
         Assert.Equal(14, After(15, idle, 10), 1e-9);
         Assert.Equal(15, After(15, busy, 600));
-        Assert.Equal(15, After(15, new BucketTally([Tally(1, 0, 800) with { ScannedKeys = 1000 }], 0, 0), 600));
+        Assert.Equal(15, After(15, new BucketTally([Tally(1, 0, 800) with { ScannedKeys = 1000 }], 0), 600));
 
         // It is never more than all that was used.
         Assert.Equal(14, After(15, busy, 10), 1e-9);

@@ -45,7 +45,7 @@ public sealed class LoadRecorderTests
                 new SegmentTally(new SegmentId(127), 0, 0, 0, 0, 0, 9, 1, 0, 0),
             ],
             first.Segments);
-        Assert.Equal((7, 959), (first.LatencyP50Micros, first.LatencyP99Micros));
+        Assert.Equal(959, first.LatencyP99Micros);
         Assert.Empty(tally.Take().Segments);
 
         recorder.Served(new SegmentId(3), true, 1, 1, TicksPerMicro, TicksPerMicro);
@@ -108,7 +108,7 @@ public sealed class LoadRecorderTests
 
         var tally = new LoadTally(wide).Take();
         Assert.Equal((103, 959), (tally.Segments[0].LatencyP50Micros, tally.Segments[0].LatencyP99Micros));
-        Assert.Equal((103, 959), (tally.LatencyP50Micros, tally.LatencyP99Micros));
+        Assert.Equal(959, tally.LatencyP99Micros);
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class ReportComposerTests
 
         // 100 were recorded, and of what was not at most 16 times 8 go to each of 10 commands: 1380 of the 10000 that 20000 in half a second leave over what an idle node uses.
         Assert.Equal([new SegmentLoad(new SegmentId(4), 8, 2, 100, 200, 1380, 0, 5, 6, 3, 30)], segments);
-        Assert.Equal(new LoadView(5_000, new NodeUse(40, 6, 2_000, 400), 20, 5, 6, view.Hottest) { KeylessMicros = view.KeylessMicros }, view);
+        Assert.Equal(new LoadView(5_000, new NodeUse(40, 6, 2_000, 400), 20, 6, view.Hottest) { KeylessMicros = view.KeylessMicros }, view);
         Assert.Equal([new SegmentHeat(new SegmentId(4), 2)], view.Hottest);
         Assert.Equal(new LoadReport("c", new NodeId(1), 77, 1, 5_000, 500, segments, [], Status), report);
         Assert.Equal(2, composer.Report("c", new NodeId(1), input, segments, Status).Sequence);
@@ -133,5 +133,5 @@ public sealed class ReportComposerTests
     }
 
     private static BucketInput Input(IReadOnlyList<SegmentTally> segments, IReadOnlyList<SegmentHolding> holdings) =>
-        new(5_000, 1_000, new BucketTally(segments, 5, 6), new ProcessTotals(0, 0, 0, 0), new ProcessTotals(0, 0, 0, 0), holdings, []);
+        new(5_000, 1_000, new BucketTally(segments, 6), new ProcessTotals(0, 0, 0, 0), new ProcessTotals(0, 0, 0, 0), holdings, []);
 }

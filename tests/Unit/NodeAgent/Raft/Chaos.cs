@@ -87,10 +87,13 @@ internal sealed class Chaos
         }
     }
 
-    private static RaftOptions Options(ulong id, Random random) => new()
+    private RaftOptions Options(ulong id, Random random) => new()
     {
         Id = id,
         Random = random,
+
+        // Skewed clocks, and one replica of an earlier release, whose terms are consecutive.
+        UnixMs = id == 1 ? null : () => now + ((long)id * 500),
         TickMs = TickMs,
         ElectionTicks = 10,
         HeartbeatTicks = 2,

@@ -54,6 +54,17 @@ public sealed class FoundingTests
     }
 
     [Fact]
+    public void Without_zones_the_replicas_of_a_shard_are_on_different_hosts()
+    {
+        var members = Members(6).Select((m, i) => m with { Addresses = m.Addresses with { Host = $"10.0.0.{i / 2}" } }).ToList();
+
+        var genesis = Founding.Create("c", members, 1024, 4, null);
+
+        var hostOf = members.ToDictionary(m => m.Id, m => m.Addresses.Host);
+        Assert.All(genesis.Map.Shards, s => Assert.Equal(3, s.Replicas.Select(r => hostOf[r]).Distinct().Count()));
+    }
+
+    [Fact]
     public void A_lost_node_leaves_its_work_to_many_and_all_hold_as_much()
     {
         var members = Members(12).Select((m, i) => m with { Zone = $"zone-{i / 4}" }).ToList();

@@ -9,12 +9,11 @@ internal sealed record LostSetting(string Name, string Source, string Target, st
 /// <summary>The settings of a server that the clients of a slot can notice. Those that change only speed or memory are left out.</summary>
 internal sealed class ClientSettings
 {
-    /// <summary>The event classes that the flag A stands for.</summary>
-    private const string AllEvents = "g$lshzxetda";
+    private const string Events = "notify-keyspace-events";
+    private const string Reserved = "maxclients-reserved", PrioritySubnets = "priority-subnets";
 
     private static readonly Rule[] Rules =
     [
-        new("notify-keyspace-events", HasEvents, "subscribers would miss keyspace notifications"),
         new("proto-max-bulk-len", IsAsHigh, "large values would be refused"),
         new("client-query-buffer-limit", IsAsHigh, "large requests would close their connections"),
         new("client-output-buffer-limit", HasBuffers, "large replies would close their connections"),
@@ -43,16 +42,28 @@ internal sealed class ClientSettings
     public ClientSettings(IReadOnlyDictionary<string, string> config) =>
         values = Names.Where(config.ContainsKey).ToDictionary(name => name, name => config[name]);
 
-    public static IReadOnlyList<string> Names { get; } = [.. Rules.Select(rule => rule.Name), Fsync.Name, "appendonly"];
+    public static IReadOnlyList<string> Names { get; } =
+        [Events, .. Rules.Select(rule => rule.Name), Fsync.Name, "appendonly", Reserved, PrioritySubnets];
+
+    /// <summary>The part of maxclients that Valkey reserves for the clients of its priority subnets.</summary>
+    public long ReservedConnections => values.GetValueOrDefault(PrioritySubnets, "").Length > 0
+        && long.TryParse(values.GetValueOrDefault(Reserved), CultureInfo.InvariantCulture, out var reserved) ? reserved : 0;
 
     /// <summary>A setting that either server lacks is not compared.</summary>
-    public IEnumerable<LostSetting> LostOn(ClientSettings target) =>
-        from rule in values.GetValueOrDefault("appendonly") == "yes" ? Rules.Append(Fsync) : Rules
-        where values.ContainsKey(rule.Name) && target.values.ContainsKey(rule.Name)
-        let own = values[rule.Name]
-        let other = target.values[rule.Name]
-        where own != other && !rule.Accepts(own, other)
-        select new LostSetting(rule.Name, own, other, rule.Effect);
+    public IEnumerable<LostSetting> LostOn(ClientSettings target, ServerInfo sourceInfo, ServerInfo targetInfo)
+    {
+        var events = new Rule(
+            Events, (own, other) => KeyspaceEvents.AreKept(own, sourceInfo, other, targetInfo),
+            "subscribers would miss keyspace notifications");
+        Rule[] rules = values.GetValueOrDefault("appendonly") == "yes" ? [events, .. Rules, Fsync] : [events, .. Rules];
+        return
+            from rule in rules
+            where values.ContainsKey(rule.Name) && target.values.ContainsKey(rule.Name)
+            let own = values[rule.Name]
+            let other = target.values[rule.Name]
+            where own != other && !rule.Accepts(own, other)
+            select new LostSetting(rule.Name, own, other, rule.Effect);
+    }
 
     private static bool IsEqual(string source, string target) => source == target;
 
@@ -65,13 +76,6 @@ internal sealed class ClientSettings
     // Zero turns a limit off.
     private static double Limit(string text) =>
         double.TryParse(text, CultureInfo.InvariantCulture, out var limit) && limit > 0 ? limit : double.PositiveInfinity;
-
-    private static bool HasEvents(string source, string target)
-    {
-        static string Expanded(string flags) => flags.Replace("A", AllEvents, StringComparison.Ordinal);
-        var isOff = source.AsSpan().IndexOfAny('K', 'E') < 0;
-        return isOff || !Expanded(source).Except(Expanded(target)).Any();
-    }
 
     // Each class has a name, a hard limit, a soft limit and its seconds. That of replicas is no client's.
     private static bool HasBuffers(string source, string target) => source.Split(' ').Chunk(4).Zip(target.Split(' ').Chunk(4))

@@ -28,6 +28,9 @@ internal sealed record ClusterRecord(string ClusterId)
     /// <summary>Shards that an operator wants empty.</summary>
     public ImmutableArray<ShardId> Draining { get; init; } = [];
 
+    /// <summary>The ids of the servers on which a drain has turned replica migration off.</summary>
+    public ImmutableArray<string> ReplicaMigrationDisabled { get; init; } = [];
+
     /// <summary>The ids of servers that a resize is joining or removing. They are left out of the view while they own no slot.</summary>
     public ImmutableArray<string> InTransit { get; init; } = [];
 
@@ -42,6 +45,9 @@ internal sealed record ClusterRecord(string ClusterId)
 
     /// <summary>By server id: how long it takes to delete moved keys, relative to a usual server.</summary>
     public ImmutableDictionary<string, double> DeletionFactors { get; init; } = ImmutableDictionary<string, double>.Empty;
+
+    /// <summary>By server id: how long it takes to copy while its writes are held, relative to a usual server.</summary>
+    public ImmutableDictionary<string, double> HoldFactors { get; init; } = ImmutableDictionary<string, double>.Empty;
 
     /// <summary>By server id: the bytes per second that it has copied as a source.</summary>
     public ImmutableDictionary<string, double> CopyRates { get; init; } = ImmutableDictionary<string, double>.Empty;

@@ -71,15 +71,6 @@ internal static class Diagnosis
         _ => null,
     };
 
-    /// <summary>Valkey issue 4545: with I/O threads, moves of slots under heavy writes fail and can leave a fork behind.</summary>
-    /// <remarks>Valkey 9.0 does not show idle I/O threads in INFO.</remarks>
-    public static Finding? IoThreads(Server server, string user) => server.Now is not { Setup.Dialect: MigrationDialect.Export } now ? null
-        : now.Setup.IoThreads > 1 || (now.Setup.IoThreads is null && now.Info.HasIoThreads)
-            ? new(FindingLevel.Moves, "I/O threads are on. Moving slots that take many writes from such a node can fail and leave a fork "
-                + "that blocks BGSAVE. Turn them off, or accept the risk with --allow-io-threads.", server.Run("CONFIG SET io-threads 1"))
-        : now.Setup.IoThreads is null && now.Info["used_active_time_main_thread"].Length == 0 ? Unchecked(server, user, "io-threads")
-        : null;
-
     /// <summary>A setting that a move depends on cannot be read.</summary>
     public static Finding Unchecked(Server server, string user, string setting) => new(
         FindingLevel.Moves, $"Its {setting} cannot be checked without CONFIG GET.", server.Run($"ACL SETUSER {user} '+config|get'"));
@@ -116,19 +107,20 @@ internal static class Diagnosis
 
         Finding?[] found =
         [
-            Stats(server, user), Start(server, user), Link(server, topology), IoThreads(server, user), OpenSlot(server),
+            Stats(server, user), Start(server, user), Link(server, topology), OpenSlot(server),
             now.Setup.Readiness is { LinkLacks: [_, ..] } readiness && !readiness.BreaksLink(now.Info)
                 ? OfLinkUser(server, readiness, FindingLevel.Note) : null,
             now.Setup.Dialect != MigrationDialect.None ? null : new(
                 FindingLevel.Note, $"{now.Info.Version} has no atomic slot migration (Valkey 9, Redis 8.4), so plans are advice."),
             !now.Setup.SyncsWhenEmptied ? null : new(
                 FindingLevel.Note,
-                "This server allows replica migration. A scale-in has to turn that off on it, and needs +config|set for that.",
+                "This server allows replica migration. A drain or a scale-in turns that off on it, and needs +config|set for that.",
                 server.Run("CONFIG SET cluster-allow-replica-migration no")),
             now.Users is not null || now.Setup.Dialect == MigrationDialect.None ? null : new(
                 FindingLevel.Note, "Without ACL LIST, a move is not checked for users that its target lacks.",
                 server.Run($"ACL SETUSER {user} '+acl|list'")),
             Overflows(server, now.Info),
+            .. ReplicaMemory.Differences(server, topology),
             !now.Info.LacksErrorCodes ? null : new(
                 FindingLevel.Note, "The server has seen over 128 error codes and stopped counting them, so its errors are unknown.",
                 server.Run("CONFIG RESETSTAT")),

@@ -41,6 +41,16 @@ internal sealed record EngineJob(string Id, SlotSet Slots, bool IsImport, string
     public bool IsHandingOver => State.Contains("paus", StringComparison.Ordinal) || State.Contains("handoff", StringComparison.Ordinal)
         || State.Contains("failover", StringComparison.Ordinal) || State is "takeover" or "stream-eof" or "wait-stream-eof";
 
+    /// <summary>A Valkey source has let the target take the slots. Cancelling would only end its own pause too early.</summary>
+    public bool HasGrantedHandover => !IsImport && State == "failover-granted";
+
+    /// <summary>At most how long it ran; null while it does. Valkey reports whole seconds.</summary>
+    public long? MostMs { get; init; }
+
+    /// <summary>The arguments of CLUSTER that cancel it. On Valkey they cancel all exports of the server.</summary>
+    public object[] CancelArguments(MigrationDialect dialect) =>
+        dialect == MigrationDialect.Import ? ["MIGRATION", "CANCEL", "ID", Id] : ["CANCELSLOTMIGRATIONS"];
+
     /// <summary>Reads one entry of GETSLOTMIGRATIONS or MIGRATION STATUS.</summary>
     public static EngineJob Parse(MigrationDialect dialect, IReadOnlyDictionary<string, string> fields)
     {
@@ -53,11 +63,14 @@ internal sealed record EngineJob(string Id, SlotSet Slots, bool IsImport, string
         // A Redis target retries a failed import about once a second, so "failed" is no end there.
         var hasEnded = state is "success" or "completed" or "cancelled" or "canceled"
             || (state == "failed" && !(dialect == MigrationDialect.Import && isImport));
+        var mostMs = dialect == MigrationDialect.Export
+            ? 1000 * (Number("last_update_time") - Number("create_time") + 1) : Number("end_time") - Number("create_time");
         return new EngineJob(
             Text("name", "id"), SlotSet.Parse(Text("slot_ranges", "slots")), isImport, state, Text("message", "last_error"),
             Number("retries"), Number("create_time"))
         {
             IsLive = !hasEnded,
+            MostMs = hasEnded && mostMs >= 0 ? mostMs : null,
         };
     }
 }

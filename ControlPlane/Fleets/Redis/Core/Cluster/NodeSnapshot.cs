@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
@@ -18,6 +19,8 @@ internal sealed record NodeSnapshot(
 
     public RecentErrors Errors { get; init; } = RecentErrors.None;
 
+    public LatencyReading? Latency { get; init; }
+
     /// <summary>A digest of the code of each function library, by name; null if they cannot be listed.</summary>
     public IReadOnlyDictionary<string, string>? Libraries { get; init; } = ImmutableDictionary<string, string>.Empty;
 
@@ -26,6 +29,9 @@ internal sealed record NodeSnapshot(
 
     /// <summary>Its atomic migrations, ended ones too. Current only in polls that read them.</summary>
     public ImmutableArray<EngineJob> Jobs { get; init; } = [];
+
+    /// <summary>Only the doctor inspects all of a primary's streams.</summary>
+    public StreamFindings? Streams { get; init; }
 
     /// <summary>Its shard's slots, ascending; null in polls without load, and in some while it is calm.</summary>
     public ImmutableArray<SlotCounters>? Counters { get; init; }
@@ -69,6 +75,12 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     public long? Databases { get; init; }
 
     public long? NodeTimeoutMs { get; init; }
+
+    /// <summary>Null without CONFIG GET.</summary>
+    public bool? HasAofPreamble { get; init; }
+
+    /// <summary>Its repl-diskless-load is known to be swapdb.</summary>
+    public bool SwapsDatabaseOnSync { get; init; }
 
     /// <summary>It is known to free the large values of moved keys in the background.</summary>
     public bool FreesLazily { get; init; }

@@ -21,7 +21,8 @@ internal static class ServerConditions
 
     public static readonly ServerCondition WritesPaused = new(
         "Writes paused", ConditionTable.WritesPaused, (s, _) =>
-            InTwoPolls(s, poll => poll.Info["paused_actions"] is "write" or "all" && poll.Info["paused_reason"] != SlotMigrationPause)
+            InTwoPolls(s, poll => poll.Info["paused_actions"] is "write" or "all" && poll.Info["paused_reason"] != SlotMigrationPause
+                && !poll.Jobs.Any(job => job is { IsLive: true, IsImport: false }))
                 ? $"The server holds all writes ({s.Now!.Info["paused_reason"]}). End a client's pause with CLIENT UNPAUSE." : null);
 
     public static readonly ServerCondition PartialInfo = new(
@@ -63,10 +64,12 @@ internal static class ServerConditions
         new("Full syncs repeat", ConditionTable.FullSyncs, RepeatedSyncs),
         new("Cluster bus unreachable", ConditionTable.BusUnreachable, Suspected),
         new("No failover", ConditionTable.NoFailover, NoFailover),
+        new("Too little memory for a failover", ConditionTable.ReplicaTooSmall, ReplicaMemory.WhyTooSmall),
         .. new[] { FailureDomains.Hosts, FailureDomains.Zones }.SelectMany(domains => new ServerCondition[]
         {
-            new($"Most primaries share a {domains.Kind}", ConditionTable.SharedMajority, domains.Majority),
+            new($"Too many primaries share a {domains.Kind}", ConditionTable.SharedMajority, domains.Majority),
             new($"All copies share a {domains.Kind}", ConditionTable.SharedCopies, domains.AllCopies),
+            new($"Too few {domains.Kind}s for a failover", ConditionTable.TooFewDomains, domains.UnavoidableMajority),
         }),
         new("Sign-in refused", ConditionTable.SignInRefused, (s, _) => Refuses(s, PollError.SignIn)),
         PartialInfo,

@@ -51,6 +51,11 @@ internal sealed class ServerInfo
     public Version? Release => System.Version.TryParse(this[IsValkey ? "valkey_version" : "redis_version"].Split('-')[0], out var full)
         ? new Version(full.Major, full.Minor) : null;
 
+    /// <summary>With its patch number. Null for a release candidate, and for a development build, which calls itself 255.255.255.</summary>
+    public Version? ExactRelease =>
+        System.Version.TryParse(this[IsValkey ? "valkey_version" : "redis_version"], out var exact)
+            && exact is { Major: < 255, Build: >= 0 } && this["valkey_release_stage"] is "" or "ga" ? exact : null;
+
     /// <summary>The first field that the safety checks need and the reply lacks; null if it has all.</summary>
     public string? Missing => Release is null ? "version" : Array.Find(Required, name => !long.TryParse(this[name], out _));
 
@@ -152,6 +157,8 @@ internal sealed class ServerInfo
     /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>
     public IEnumerable<string> Commands => calls.Keys;
 
+    public IEnumerable<CommandCalls> Calls => calls.Values;
+
     private IEnumerable<string> OnlineReplicas => Numbered("slave").Select(f => f.Value).Where(line => PartOf(line, "state") == "online");
 
     private double? ReportedCpuSeconds => CountsActiveTime ? Real("used_active_time_main_thread")
@@ -160,6 +167,9 @@ internal sealed class ServerInfo
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
     public bool Has(string name) => fields.ContainsKey(name);
+
+    /// <summary>A command that the server has only rejected is listed too, with no calls.</summary>
+    public bool HasRun(string command) => calls.GetValueOrDefault(command).Calls > 0;
 
     public long Number(string name) => Whole(this[name]);
 

@@ -18,15 +18,16 @@ internal static class ShardNumbers
         var known = record.Nodes.ToDictionary(n => n.Id);
         var owners = topology.Owners;
 
-        // A failed-over primary is still listed as a primary, and claims its old slots until it learns of its successor.
-        var primaries = topology.Servers.Where(s => s.Line.IsPrimary
-            && (owners.Contains(s.Id) || (s.Line.Slots.Count == 0 && (s.Now is not null || IsKnownEmpty(s)))));
+        var primaries = topology.Servers.Where(s => s.Line.IsPrimary && (owners.Contains(s.Id) || s.Now is not null || IsKnownEmpty(s)));
         var (taken, last) = (new Dictionary<ShardId, Server>(), record.LastShard);
         var ordered = primaries.OrderBy(s => !owners.Contains(s.Id)).ThenBy(s => known.GetValueOrDefault(s.Id)?.IsPrimary != true)
             .ThenBy(s => s.Line.Slots.Ranges.FirstOrDefault().First).ToList();
         var unnumbered = ordered.Where(s => known.GetValueOrDefault(s.Id) is not { Shard.Value: > 0 } was || !taken.TryAdd(was.Shard, s))
             .ToList();
-        foreach (var server in unnumbered.Where(s => s.Now is not null || owners.Contains(s.Id)))
+
+        // A primary can claim slots that another owns. After a failover, its successor has taken the number, and it gets no new one.
+        // After the handover of its last slots, which the poll read a moment too early, it has kept its number above.
+        foreach (var server in unnumbered.Where(s => owners.Contains(s.Id) || (s.Now is not null && s.Line.Slots.Count == 0)))
         {
             do
             {
@@ -38,6 +39,6 @@ internal static class ShardNumbers
         var replicas = topology.Servers.Where(s => s.Line.PrimaryId is not null).ToLookup(s => s.Line.PrimaryId);
         return ([.. taken.OrderBy(p => p.Key).Select(p => new RedisShard(p.Key, p.Value, [.. replicas[p.Value.Id]]))], last);
 
-        bool IsKnownEmpty(Server server) => !server.HasFailed && known.ContainsKey(server.Id);
+        bool IsKnownEmpty(Server server) => server.Line.Slots.Count == 0 && !server.HasFailed && known.ContainsKey(server.Id);
     }
 }

@@ -8,7 +8,7 @@ internal static class WatchRights
     {
         var statistics = info.Release >= new Version(8, info.IsValkey ? 0 : 2) ? " +cluster|slot-stats" : "";
         return $"user shardconsole on >PASSWORD +ping +info +cluster|info +cluster|nodes{statistics} +cluster|countkeysinslot "
-            + $"+cluster|getkeysinslot +memory|usage {Diagnosis.KeyAccess} +object|idletime +object|freq";
+            + $"+cluster|getkeysinslot +memory|usage {Diagnosis.KeyAccess} +object|idletime +object|freq +latency|histogram";
     }
 
     public static bool IsOfUse(string right, ServerInfo info) =>

@@ -12,8 +12,9 @@ internal static class ClientCounters
         "acl", "auth", "client", "cluster", "command", "commandlog", "config", "function", "hello", "hotkeys", "info", "latency", "memory",
         "object", "ping", "psync", "quit", "readonly", "replconf", "select", "slowlog");
 
-    /// <summary>The share of a command's calls for which each of the server's percentiles stands.</summary>
-    private static readonly (string Name, double Share)[] Percentiles = [("p50", 0.5), ("p99", 0.49), ("p99.9", 0.01)];
+    /// <summary>The commands that the server has run, without those of monitoring and replication.</summary>
+    public static List<string> CommandsOfClients(ServerInfo info) =>
+        [.. info.Commands.Where(command => !Administrative.Contains(command.Split('|')[0]))];
 
     /// <summary>The calls of monitoring and replication that the server has refused in between.</summary>
     public static double AdministrativeRejections(ServerInfo before, ServerInfo now) => now.Commands
@@ -33,22 +34,14 @@ internal static class ClientCounters
         double Of(string command, string counter) =>
             Math.Max(0, (now.Part($"cmdstat_{command}", counter) ?? 0) - (old.Part($"cmdstat_{command}", counter) ?? 0));
 
-        var commands = now.Commands.Where(command => !Administrative.Contains(command.Split('|')[0])).ToList();
+        var commands = CommandsOfClients(now);
         var calls = commands.Sum(command => Of(command, "calls"));
 
         // A redirect counts as a rejected call, and only its code tells it from an error.
         var (rejected, redirects) = (commands.Sum(c => Of(c, "rejected_calls")), Growth("errorstat_MOVED") + Growth("errorstat_ASK"));
         double? errors = now.LacksErrorCodes && rejected > 0
             ? null : Math.Max(0, commands.Sum(c => Of(c, "failed_calls")) + rejected - Math.Max(0, redirects));
-        var latencies = commands.Where(command => Of(command, "calls") > 0)
-            .SelectMany(command => Percentiles, (command, p) =>
-                (Micros: now.Part($"latency_percentiles_usec_{command}", p.Name), Calls: p.Share * Of(command, "calls")))
-            .Where(point => point.Micros is not null).OrderBy(point => point.Micros).ToList();
-        double? Percentile(double share)
-        {
-            var left = (share - 1e-9) * latencies.Sum(point => point.Calls);
-            return latencies.Find(point => (left -= point.Calls) <= 0).Micros / 1000;
-        }
+        var latencies = before.Latency?.Counts is { } earlier ? after.Latency?.Counts?.Since(earlier) : null;
 
         // Only reads count as hits and misses, so a replica's other commands are its primary's writes.
         var lookups = Growth("keyspace_hits") + Growth("keyspace_misses");
@@ -57,9 +50,9 @@ internal static class ClientCounters
         // The reads of a replica that was promoted in between are those of a primary.
         var wasUnused = old["role"] == "slave" && (lookups == 0 || now["role"] != "slave");
         return new ClientSample(before.At, after.At, new ClientFigures(
-            ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
-            Percentile(0.99), errors / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
-            now.ReplicationLag)
+            ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null,
+            latencies?.PercentileMs(0.5), latencies?.PercentileMs(0.99), errors / seconds, Growth("evicted_keys") / seconds,
+            Growth("rejected_connections") / seconds, now.ReplicationLag)
         {
             RedirectsPerSecond = errors is null ? null : Math.Max(0, redirects) / seconds,
             HitRatio = lookups > 0 ? (double)Growth("keyspace_hits") / lookups : null,

@@ -32,7 +32,7 @@ internal static class ClientQuestions
             causes.Add(CommandLoad.Redirects);
         }
 
-        if (info.Connections is { } use && use.Used >= ConnectionShare * use.Limit)
+        if (ConnectionRoom.Of(info, server.Now.Setup.Settings) is { } use && use.Used >= ConnectionShare * use.Limit)
         {
             causes.Add(BlamedClients.OpenConnections);
         }

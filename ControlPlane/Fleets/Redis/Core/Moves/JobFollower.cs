@@ -1,11 +1,16 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 /// <summary>The keys in a job's slots on both sides. Null where a server could not be asked.</summary>
-internal sealed record JobCounts(long? Source, long? Target, string Error = "");
+internal sealed record JobCounts(long? Source, long? Target, string Error = "")
+{
+    /// <summary>The target's count with its counters; null before it owns the slots.</summary>
+    public KeyCount? Sample { get; init; }
+}
 
 /// <summary>A cancel command to send.</summary>
 internal sealed record JobCancel(Server Server, MigrationDialect Dialect, EngineJob Job);
@@ -33,6 +38,9 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     private readonly RedisShard? source = view.Find(moves[0].From);
     private readonly RedisShard? target = view.Find(moves[0].To);
     private readonly long now = view.At.ToUnixTimeMilliseconds();
+
+    /// <summary>The job's runner has not ended. It may not have sent the job yet, and has the counts of the handover.</summary>
+    public bool IsTracked { get; init; }
 
     // Progress is counted in keys, and a single key can hold all of a job's bytes.
     private long DeadlineMs => policy.DeadlineMs + (long)(1000 * MostSlowdown * job.Bytes / job.BytesPerSecond);
@@ -69,7 +77,13 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     {
         var listed = view.Servers.Where(s => s.Line.IsPrimary)
             .SelectMany(s => s.LiveJobs.Where(j => j.Slots == job.Slots).Select(j => (Server: s, Job: j))).ToList();
-        if (view.Owns(moves[0].To, job.Slots))
+        var hasHandedOver = view.Owns(moves[0].To, job.Slots);
+        if (IsTracked && (hasHandedOver || listed.Count == 0))
+        {
+            return (moves, null);
+        }
+
+        if (hasHandedOver)
         {
             return (Confirm(isListed: listed.Count > 0), null);
         }
@@ -86,7 +100,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     {
         var current = Harm(hasEnded: false) is { } harm
             ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, harm.Reason))] : moves;
-        var stop = job.Stop ?? WhyStop(current, listed);
+        var stop = job.Stop ?? WhyStop(current, listed) ?? WhyUnsafe();
         var (server, controlled) = listed.Find(l => l.Job.IsImport == (job.Dialect == MigrationDialect.Import));
 
         // Valkey can only cancel all migrations of a source.
@@ -112,7 +126,20 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             ? new Obstacle($"{target.Primary.Name}: {failed.Outcome}. Raise its maxmemory, or choose another primary.", IsFinal: true)
         : target.Primary.NewestJob(job.Slots) is { Denial: { } denial } && hasEnded
             ? new Obstacle($"{target.Primary.Name} refused the job. {denial.Describe()}", IsFinal: true)
-        : MoveChecks.First(new CopyCase(view.Topology, job, target));
+        : MoveChecks.First(new CopyCase(view.Topology, job, target) { Pair = Pair() });
+
+    private PairCase? Pair() =>
+        source?.Primary.Now is null || target?.Primary.Now is null ? null : new PairCase(view.Topology, policy, source, target);
+
+    private JobStop? WhyUnsafe()
+    {
+        if (job is { Hold: not null, Report: null } && !IsTracked)
+        {
+            return new JobStop("The control plane restarted while the source's writes were held.", IsFailure: false);
+        }
+
+        return JobGuard.WhyStop(job, source?.Primary.Now?.Info, source?.Primary.Now?.Setup, target?.Primary.Now?.Info);
+    }
 
     private JobStop? WhyStop(ImmutableArray<SlotMove> current, List<(Server Server, EngineJob Job)> listed) =>
         halt is not null ? new JobStop($"Rebalancing was paused by {halt.By}.", IsFailure: false)
@@ -163,14 +190,17 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             HandedOverUnixMs = job.HandedOverUnixMs > 0 ? job.HandedOverUnixMs : now,
             Offset = job.Offset ?? primary.Now?.Info.ReplicationOffset,
         };
+        var handover = new HandoverCase(view, handedOver, source, target, counts, isListed);
+        handedOver = handedOver with { Verification = HandoverRules.Verification(handover) ?? job.Verification };
         var reason = moves.Any(m => m.Phase == MigrationPhase.Aborting)
             ? "The slots changed owner before the job could be cancelled." : "The target owns the slots.";
         var current = moves.Select(m => m.Enter(MigrationPhase.Cleaning, now, reason) with { Job = handedOver }).ToList();
         var done = job.Replicas.IsEmpty ? "All primaries name the target. It has no replica."
             : "All primaries name the target, and its replicas have the keys.";
-        return MoveChecks.First(new HandoverCase(view, handedOver, source, target, counts, isListed)) switch
+        return MoveChecks.First(handover) switch
         {
-            null => current.Select(m => m.Enter(MigrationPhase.Done, now, done)),
+            null => current.Select(m =>
+                m.Enter(MigrationPhase.Done, now, $"{HandoverRules.Describe(handedOver)} {done}")),
             { } why when why.IsFinal || now - handedOver.HandedOverUnixMs > policy.DeadlineMs =>
                 current.Select(m => m.Abort(now, why.Reason)),
             { } why => current.Select(m => m with { Progress = new MoveProgress(why.Reason, Copied: 1) }),

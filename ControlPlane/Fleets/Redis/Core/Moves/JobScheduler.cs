@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -14,6 +15,9 @@ internal sealed record MoveSize(long Keys, long? Bytes, Obstacle? Error = null)
 {
     /// <summary>Why <see cref="Bytes"/> is no upper bound; null if it is one.</summary>
     public string? Unknown { get; init; }
+
+    /// <summary>The source's counters before the measurement.</summary>
+    public KeyActivity? Before { get; init; }
 }
 
 /// <summary>Moves whose keys are to be counted, and weighed if the target could be short of memory.</summary>
@@ -97,7 +101,8 @@ internal sealed class JobScheduler(
     private bool IsDue(SlotMove move)
     {
         var updated =
-            view.Owns(move.To, move.Slots) ? move.Enter(MigrationPhase.Done, now, "The target already owns the slots.")
+            view.Owns(move.To, move.Slots)
+                ? move.Enter(MigrationPhase.Done, now, "The target already owns the slots, so nothing was copied or verified.")
             : !view.Owns(move.From, move.Slots) ? move.Abort(now, $"Another tool moved slots {move.Slots.Brief()}.")
             : view.Find(move.To) is null ? move.Abort(now, $"Shard {move.To} is no longer in the cluster.")
             : WhyHeld(move) is { } why ? move with { Progress = new MoveProgress(Show.Sentence(why).TrimEnd('.') + ".", IsHeld: true) }
@@ -115,7 +120,7 @@ internal sealed class JobScheduler(
         bool IsPaying(SlotMove m, long rate) => m.Job is { } job && job.SentUnixMs + (1000.0 * job.Bytes / Math.Max(1, rate)) > now;
         bool Shares(SlotMove m) => m.From == source.Id || m.From == target.Id || m.To == source.Id || m.To == target.Id;
         bool IsRecovering(SlotMove m) => m.From == source.Id && m.Job is { Expected: { } stall } job
-            && job.SentUnixMs + ((stall.ForkMs + stall.DeleteMs) / MoveStall.MostShareOfTime) > now;
+            && job.SentUnixMs + (Math.Max(stall.TotalMs, job.Report?.HeldMs ?? 0) / MoveStall.MostShareOfTime) > now;
 
         if (busy.Contains(source.Id) || busy.Contains(target.Id))
         {
@@ -150,7 +155,9 @@ internal sealed class JobScheduler(
         var sampled = Math.Min(estimated, SampledBytesOf(source.Primary));
         bool IsRoomy(long bytes) => MemoryRoom.FitsUnweighed(source, target, bytes, sampled);
 
-        var weigh = !IsRoomy(estimate(queued[0].Segment));
+        // A job that has outlasted its hold may have a big key that the estimates miss.
+        var needsRoom = !IsRoomy(estimate(queued[0].Segment));
+        var weigh = needsRoom || (queued[0].Job?.Report?.OutlastedHold == true && !source.Primary.Now!.Info.HasOtherDatabases);
         var measured = queued.Where(m =>
             sizes.TryGetValue(m.Id, out var size) && (size.Error is not null || !weigh || size.Bytes is not null))
             .ToList();
@@ -175,7 +182,7 @@ internal sealed class JobScheduler(
         else
         {
             var bytes = 0L;
-            Begin(source, target, [.. measured.TakeWhile(m => weigh || IsRoomy(bytes += estimate(m.Segment)))], !weigh, mostBytes);
+            Begin(source, target, [.. measured.TakeWhile(m => needsRoom || IsRoomy(bytes += estimate(m.Segment)))], !needsRoom, mostBytes);
         }
     }
 
@@ -185,12 +192,15 @@ internal sealed class JobScheduler(
             .DistinctBy(job => (job.Slots, job.SentUnixMs)).Sum(job => job.EvictsBytes))
         : 0;
 
+    private long BytesOf(SlotMove move) => sizes[move.Id] is { Bytes: { } weighed, Unknown: null }
+        ? weighed : Math.Max(sizes[move.Id].Bytes ?? 0, estimate(move.Segment));
+
     private void Begin(RedisShard source, RedisShard target, List<SlotMove> measured, bool isRoomy, long mostBytes)
     {
         var (taken, bytes, slotsLeft) = (new List<SlotMove>(), 0L, view.SlotCountOf(source.Id));
         var mayEvict = isRoomy ? 0 : EvictionLeft(measured[0].PlanHash, target);
         var rates = StallRates.Of(source.Primary, view, next.Record);
-        foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = sizes[m.Id].Bytes ?? estimate(m.Segment) }))
+        foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = BytesOf(m) }))
         {
             var empties = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id);
             var slots = new SlotsCase(source, target, isRoomy ? 0 : bytes + move.Bytes, empties, mayEvict)
@@ -199,7 +209,7 @@ internal sealed class JobScheduler(
                 AcceptedStallMs = move.AcceptedStallMs,
             };
             var together = rates.For(taken.Sum(m => m.Keys) + move.Keys, bytes + move.Bytes);
-            var hasPlace = taken.Count == 0 || (bytes + move.Bytes <= mostBytes && together.DeleteMs <= together.JobBudgetMs);
+            var hasPlace = taken.Count == 0 || (bytes + move.Bytes <= mostBytes && together.SizeMs <= together.JobBudgetMs);
             var refusal = MoveChecks.First(slots)
                 ?? (isRoomy || sizes[move.Id].Unknown is not { } unknown ? null
                     : new Obstacle(MemoryRoom.Unweighable(source, target, unknown), IsFinal: true));
@@ -216,21 +226,25 @@ internal sealed class JobScheduler(
 
         if (taken.Count > 0)
         {
+            var expected = rates.For(taken.Sum(m => m.Keys), bytes);
+            var roundTripMs = RoundTripOf(source.Primary) ?? 0;
             var job = new SlotJob(
                 source.Primary.Now!.Setup.Dialect, SlotSet.Of(taken.SelectMany(m => m.Slots.Ranges)), source.Primary.Id, target.Primary.Id,
                 [.. target.Replicas.Select(r => r.Id)], now, taken.Sum(m => m.Keys), bytes)
             {
                 SpansDatabases = source.Primary.Now.Info.HasOtherDatabases,
-                SourceBefore = KeyRemovals.Of(source.Primary.Now.Info),
-                TargetBefore = KeyRemovals.Of(target.Primary.Now!.Info),
-                Expected = rates.For(taken.Sum(m => m.Keys), bytes),
+                SourceBefore = sizes[taken[0].Id].Before ?? KeyActivity.Of(source.Primary.Now.Info),
+                TargetBefore = KeyActivity.Of(target.Primary.Now!.Info),
+                Expected = expected,
+                Hold = rates.HoldCause is { } cause ? WriteHold.For(cause, expected, roundTripMs) : null,
                 BytesPerSecond = CopyRate.Of(next.Record, source.Primary.Id),
-                UsualRoundTripMs = RoundTripOf(source.Primary) ?? 0,
+                UsualRoundTripMs = roundTripMs,
                 MayEvict = mayEvict,
                 EvictsBytes = mayEvict > 0 ? MemoryRoom.Eviction(target.Primary.Now.Info, bytes) : 0,
             };
             var reason = $"Copying {job.Slots.Count} slots from {source.Primary.Name} to {target.Primary.Name}."
-                + (job.SpansDatabases ? " The progress of keys outside database 0 is unknown." : "");
+                + (job.SpansDatabases ? " The progress of keys outside database 0 is unknown." : "")
+                + (job.Hold is { } hold ? $" The source's writes are held, because it {hold.Cause}." : "");
             next = next.With(taken.Select(m => m.Enter(MigrationPhase.Shadowing, now, reason) with { Job = job, NotBeforeUnixMs = 0 }));
             start.Add(job);
             busy.UnionWith([source.Id, target.Id]);

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
@@ -13,7 +14,7 @@ internal static class MemoryRoom
     /// <summary>The most keys or elements that a server is asked to list or weigh in one step.</summary>
     public const int MostWeighed = 250_000;
 
-    private const double MostFull = ResidentMemory.MostFull;
+    public const double MostFull = ResidentMemory.MostFull;
 
     /// <summary>A running job is cancelled at this ratio, which clients' writes can reach meanwhile.</summary>
     private const double CancelAt = 0.95;
@@ -50,8 +51,16 @@ internal static class MemoryRoom
         + "another primary.";
 
     /// <summary>The bytes that one plan may make a server evict; 0 without the operator's consent, or if it is no cache.</summary>
-    public static long AllowanceOf(ServerInfo? server, MovePolicy policy) =>
-        server is { IsCache: true } ? (long)(policy.EvictionShare * server.MemoryLimit) : 0;
+    public static long AllowanceOf(ServerInfo? server, MovePolicy policy)
+    {
+        if (server is not { IsCache: true })
+        {
+            return 0;
+        }
+
+        var isReplicated = server.Number("connected_slaves") > 0 || server["role"] == "slave";
+        return isReplicated && EngineDefects.UnreplicatedEvictions.Affects(server) ? 0 : (long)(policy.EvictionShare * server.MemoryLimit);
+    }
 
     /// <summary>The bytes that a server would evict to take slots of a size.</summary>
     public static long Eviction(ServerInfo server, long bytes) =>
@@ -99,8 +108,19 @@ internal static class MemoryRoom
         var isTooFull = server.MemoryLimit > 0 && (needed > free || info.UsedMemory > MostFull * server.MemoryLimit);
         return Objection.If(isTooFull, server, () =>
             $"{server.Name} has {Words.Bytes(free)} free below {Words.Percent(MostFull)} of its {LimitOf(server)}, and the slots need "
-            + $"{Words.Bytes(needed)}. Raise its {LimitOf(server)}, {(info.IsCache ? "accept evictions with --allow-eviction, " : "")}"
-            + "or move the slots to another primary.");
+            + $"{Words.Bytes(needed)}. Raise its {LimitOf(server)}, {EvictionAdvice(info)}or move the slots to another primary.");
+    }
+
+    private static string EvictionAdvice(ServerInfo info)
+    {
+        if (!info.IsCache)
+        {
+            return "";
+        }
+
+        var defect = EngineDefects.UnreplicatedEvictions;
+        var upgrade = defect.Affects(info) && info.Number("connected_slaves") > 0 ? $"upgrade to {defect.UpgradeFor(info)} and " : "";
+        return $"{upgrade}accept evictions with --allow-eviction, ";
     }
 
     // A cache is full by design, and its clients' writes evict too, so only the weighing before the job bounds what it evicts.

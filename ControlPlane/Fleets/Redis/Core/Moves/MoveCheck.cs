@@ -74,9 +74,17 @@ internal sealed record SlotsCase(RedisShard Source, RedisShard Target, long Byte
 }
 
 /// <summary>A job while it copies.</summary>
-internal sealed record CopyCase(Topology Topology, SlotJob Job, RedisShard Target);
+internal sealed record CopyCase(Topology Topology, SlotJob Job, RedisShard Target)
+{
+    /// <summary>Null unless both primaries have answered.</summary>
+    public PairCase? Pair { get; init; }
+}
 
 /// <summary>A job whose slots have changed owner.</summary>
 /// <param name="Source">Null if it gave up its last slot and became a replica.</param>
 /// <param name="IsListed">A primary still lists the job as running.</param>
-internal sealed record HandoverCase(ClusterView View, SlotJob Job, RedisShard? Source, RedisShard Target, JobCounts Counts, bool IsListed);
+internal sealed record HandoverCase(ClusterView View, SlotJob Job, RedisShard? Source, RedisShard Target, JobCounts Counts, bool IsListed)
+{
+    /// <summary>The server that the job copied from, whatever its role is now; null if it has left the cluster.</summary>
+    public Server? FormerOwner => View.Servers.FirstOrDefault(server => server.Id == Job.Source);
+}

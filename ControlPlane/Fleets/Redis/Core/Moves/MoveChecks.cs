@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using static ShardConsole.ControlPlane.Contracts.CheckConsequence;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -31,7 +32,11 @@ internal static class MoveChecks
                 ? $"{server.Name} is asked before each job, if it allows ACL DRYRUN." : null,
         },
         new MoveCheck<PairCase>(
-            "io-threads", Refused, "a Valkey source has no I/O threads, or --allow-io-threads is given", PairRules.NoIoThreads),
+            "io-threads", Refused, "a Valkey source has no I/O threads, has the fix for them, or --allow-io-threads is given",
+            EngineDefects.IoThreads.Objections),
+        new MoveCheck<PairCase>(
+            "defects", Refused, "no known defect of the engine applies that holding writes does not avoid", EngineDefects.Refusals),
+        new MoveCheck<PairCase>("hold", Refused, "a source whose writes have to be held allows CLIENT PAUSE", HoldRules.MayHold),
         new MoveCheck<PairCase>(
             "version", Refused, "the target's major and minor version is not older than the source's", CompatibilityRules.Version),
         new MoveCheck<PairCase>("modules", Refused, "the target has the source's modules", CompatibilityRules.Modules),
@@ -67,7 +72,8 @@ internal static class MoveChecks
 
         new MoveCheck<SlotsCase>("last-slots", Refused, "the source keeps a slot, unless it is being drained", LastSlots),
         new MoveCheck<SlotsCase>(
-            "stall", Refused, "the source's expected stall is at most a quarter of cluster-node-timeout", StallRules.NoFailoverRisk),
+            "stall", Refused, "the source's expected silence is at most a quarter of cluster-node-timeout, and its hold at most 10 s",
+            StallRules.NoFailoverRisk),
         new MoveCheck<SlotsCase>(
             "stall-accepted", Refused, "that stall is at most 1 s, or at most twice what a person has approved", StallRules.Accepted),
         new MoveCheck<SlotsCase>(
@@ -79,11 +85,20 @@ internal static class MoveChecks
             "memory-during", Cancelled, "the target stays below 95 % of both limits and evicts nothing, with the same exception",
             MemoryRoom.Stays),
         new MoveCheck<CopyCase>("writable-during", Cancelled, "the target and its replicas get no disk error", PairRules.StaysWritable),
+        new MoveCheck<CopyCase>(
+            "defects-during", Cancelled, "no such defect begins to apply",
+            copy => copy.Pair is { } pair ? EngineDefects.Refusals(pair) : []),
 
         new MoveCheck<HandoverCase>(
             "source-succeeded", NotConfirmed, "the source does not list the job as failed or cancelled", HandoverRules.SourceSucceeded),
         new MoveCheck<HandoverCase>(
-            "keys", NotConfirmed, "the target has at least half of the keys that have not expired, also after a failover",
+            "rejections", NotConfirmed, "the target has rejected none of the job's commands", HandoverRules.NothingRejected),
+        new MoveCheck<HandoverCase>(
+            "writes-held", NotConfirmed, "writes that the engine may fail to forward were held until the handover",
+            HandoverRules.WritesProtected),
+        new MoveCheck<HandoverCase>(
+            "keys", NotConfirmed,
+            "the target has the source's number of keys, except for what writes, expiry and eviction between the counts explain",
             HandoverRules.KeysArrived),
         new MoveCheck<HandoverCase>(
             "settled", WaitsToConfirm,

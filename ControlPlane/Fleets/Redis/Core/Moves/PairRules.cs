@@ -26,9 +26,6 @@ internal static class PairRules
             : Objection.Of(pair.From, Diagnosis.Right(pair.From, pair.Policy.User, Diagnosis.CancelRight, FindingLevel.Moves)),
     ];
 
-    public static IEnumerable<Objection?> NoIoThreads(PairCase pair) =>
-        [pair.Policy.AllowIoThreads ? null : Objection.Of(pair.From, Diagnosis.IoThreads(pair.From, pair.Policy.User))];
-
     public static IEnumerable<Objection?> Redundancy(PairCase pair) =>
     [
         pair.AcceptsFewerCopies || LostCopies(pair.Source, pair.Target) is not { } loss ? null

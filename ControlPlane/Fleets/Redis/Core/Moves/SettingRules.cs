@@ -13,7 +13,7 @@ internal static class SettingRules
             return [];
         }
 
-        return source.LostOn(target).Select(lost => Objection.Of(pair.To, new Finding(
+        return source.LostOn(target, pair.From.Now.Info, pair.To.Now.Info).Select(lost => Objection.Of(pair.To, new Finding(
             FindingLevel.Moves,
             $"It has {lost.Name} \"{lost.Target}\", and {pair.From.Name} has \"{lost.Source}\". After a move, {lost.Effect}. "
                 + "Give both the same, in their configuration files too.",

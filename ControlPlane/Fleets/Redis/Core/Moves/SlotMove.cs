@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -101,9 +102,9 @@ internal sealed record SlotJob(
     public long? Offset { get; init; }
 
     /// <summary>At the start; null in jobs of earlier versions, as is <see cref="TargetBefore"/>.</summary>
-    public KeyRemovals? SourceBefore { get; init; }
+    public KeyActivity? SourceBefore { get; init; }
 
-    public KeyRemovals? TargetBefore { get; init; }
+    public KeyActivity? TargetBefore { get; init; }
 
     /// <summary>The bytes that the operator allowed the target to evict, of which the job counts for <see cref="EvictsBytes"/>.</summary>
     public long MayEvict { get; init; }
@@ -122,24 +123,20 @@ internal sealed record SlotJob(
     /// <summary>The source's mean round trip before the job. A saturated server keeps probes waiting without any move.</summary>
     public double UsualRoundTripMs { get; init; }
 
-    /// <summary>The source's longest silence around the handover; null if none was measured.</summary>
+    /// <summary>The source's hold, or its longest silence around the handover; null if neither was measured.</summary>
     public double? StallMs { get; init; }
+
+    /// <summary>Null if the source accepts writes during the job.</summary>
+    public WriteHold? Hold { get; init; }
+
+    /// <summary>Null while the job is tracked, and if the control plane stopped meanwhile.</summary>
+    public JobReport? Report { get; init; }
+
+    /// <summary>Null before the target has been counted.</summary>
+    public KeyVerification? Verification { get; init; }
 
     /// <summary>Why the job halted all moves; null if it did not.</summary>
     public string? Harm { get; init; }
-}
-
-/// <summary>A server's counters of the keys that it has removed by itself.</summary>
-internal sealed record KeyRemovals(string RunId, long Expired, long Evicted)
-{
-    public static KeyRemovals Of(ServerInfo info) => new(info["run_id"], info.MostExpiredKeys, info.Number("evicted_keys"));
-
-    public long RemovedSince(Server? server) => Since(server, now => now.Expired + now.Evicted - Expired - Evicted);
-
-    public long EvictedSince(Server? server) => Since(server, now => now.Evicted - Evicted);
-
-    private long Since(Server? server, Func<KeyRemovals, long> difference) =>
-        server?.Latest is { } poll && Of(poll.Info) is var now && now.RunId == RunId ? Math.Max(0, difference(now)) : 0;
 }
 
 /// <param name="IsFailure">It counts as a failed attempt. A halt, or the cancellation of another move of the job, does not.</param>

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
@@ -42,8 +43,20 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
     /// <summary>What each byte of a small collection adds.</summary>
     public double MsPerSmallByte { get; init; }
 
+    /// <summary>Why the source's writes are held during a job; null if they are not.</summary>
+    public string? HoldCause { get; init; }
+
+    /// <summary>Its copy time during a hold, relative to a usual server's.</summary>
+    public double HoldFactor { get; init; } = 1;
+
     /// <param name="source">It has answered at least one poll.</param>
-    public static StallRates Of(Server source, ClusterView view, ClusterRecord record)
+    public static StallRates Of(Server source, ClusterView view, ClusterRecord record) => OfSilence(source, view, record) with
+    {
+        HoldCause = HoldRules.WhyHeld(source),
+        HoldFactor = record.HoldFactors.GetValueOrDefault(source.Id, 1),
+    };
+
+    private static StallRates OfSilence(Server source, ClusterView view, ClusterRecord record)
     {
         var (info, setup) = (source.Latest!.Info, source.Latest.Setup);
         var usualFork = ForkMsPerByte * Math.Max(0, Math.Max(info.Number("used_memory_rss"), info.UsedMemory));
@@ -78,6 +91,9 @@ internal sealed record StallRates(string Server, double ForkMs, double MsPerKey,
     public MoveStall For(long keys, long bytes)
     {
         var deleteMs = (keys * MsPerKey) + (bytes * MsPerByte) + (Math.Min(bytes, keys * SmallCollectionBytes) * MsPerSmallByte);
-        return new(Server, keys, ForkMs, Math.Min(deleteMs, MostDeleteMs), NodeTimeoutMs);
+        return new(Server, keys, ForkMs, Math.Min(deleteMs, MostDeleteMs), NodeTimeoutMs)
+        {
+            CopyMs = HoldCause is null ? null : HoldRules.CopyMs(keys, bytes, HoldFactor),
+        };
     }
 }

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Safety;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
@@ -24,7 +26,7 @@ internal static class StallRules
             $"{slots.Stall!.Describe()}, which is longer than approved. Create a new plan, and approve it manually."),
     ];
 
-    /// <summary>Records the stall of a job that has handed over, learns from it when the job ends, and halts after harm.</summary>
+    /// <summary>Records the stall of a job that has handed over, learns from it, and halts after harm or a failed check.</summary>
     /// <param name="moves">The job's moves after this poll.</param>
     /// <param name="silenceMs">The longest silence of a server, by id, that ended after a moment or still lasts.</param>
     public static Ledger Review(
@@ -32,17 +34,16 @@ internal static class StallRules
     {
         if (moves[0].Job is not { HandedOverUnixMs: > 0, Expected: { } expected } before)
         {
-            return ledger.With(moves);
+            return ledger.With(moves) with { Record = moves[0].IsRunning ? ledger.Record : LearnHold(ledger.Record, moves[0].Job!, view) };
         }
 
         var since = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(before.SentUnixMs, before.HandedOverUnixMs - PollLagMs));
-        var job = before with { StallMs = new[] { before.StallMs, silenceMs(before.Source, since) }.Max() };
+        var job = before with { StallMs = new[] { before.StallMs, before.Report?.HeldMs, silenceMs(before.Source, since) }.Max() };
         job = job with { Harm = HarmOf(job, moves[0], view) ?? job.Harm };
 
         var record = ledger.Record;
-        if (job.Harm is not null && before.Harm is null && record.Halt is null)
+        if (record.Halt is null && WhyHalt(moves[0], isNewHarm: before.Harm is null, job) is { } reason)
         {
-            var reason = $"{job.Harm} Check the servers and their hosts, then resume.";
             record = record with { Halt = new Halt(SlotMove.System, reason, view.At) { IsAutomatic = true } };
         }
 
@@ -50,12 +51,39 @@ internal static class StallRules
         return ledger.With(moves.Select(move => move with { Job = job })) with { Record = record };
     }
 
+    private static string? WhyHalt(SlotMove move, bool isNewHarm, SlotJob job)
+    {
+        if (move.Phase == MigrationPhase.Aborted)
+        {
+            return $"Slots {job.Slots.Brief()} moved, but a check failed. {move.Log[^1].Reason} Resume when you have checked the data.";
+        }
+
+        return isNewHarm && job.Harm is not null ? $"{job.Harm} Check the servers and their hosts, then resume." : null;
+    }
+
+    private static ImmutableDictionary<string, double> Set(
+        ImmutableDictionary<string, double> known, SlotJob job, ClusterView view, double value) =>
+        known.RemoveRange(known.Keys.Except(view.Servers.Select(server => server.Id))).SetItem(job.Source, value);
+
+    private static ClusterRecord LearnHold(ClusterRecord record, SlotJob job, ClusterView view)
+    {
+        if (job is not { Hold: not null, Report: { } report, Expected: { } expected })
+        {
+            return record;
+        }
+
+        var factor = HoldRules.Learn(record.HoldFactors.GetValueOrDefault(job.Source, 1), expected, report);
+        return record with { HoldFactors = Set(record.HoldFactors, job, view, factor) };
+    }
+
     private static ClusterRecord Learn(ClusterRecord record, SlotJob job, ClusterView view)
     {
-        ImmutableDictionary<string, double> Set(ImmutableDictionary<string, double> known, double value) =>
-            known.RemoveRange(known.Keys.Except(view.Servers.Select(server => server.Id))).SetItem(job.Source, value);
+        record = record with { CopyRates = Set(record.CopyRates, job, view, CopyRate.Learn(CopyRate.Of(record, job.Source), job)) };
+        if (job.Hold is not null)
+        {
+            return LearnHold(record, job, view);
+        }
 
-        record = record with { CopyRates = Set(record.CopyRates, CopyRate.Learn(CopyRate.Of(record, job.Source), job)) };
         if (job.StallMs is not { } measured)
         {
             return record;
@@ -63,7 +91,7 @@ internal static class StallRules
 
         var factor = record.DeletionFactors.GetValueOrDefault(job.Source, 1);
         factor = StallRates.Learn(factor, job.Expected!, measured - (2 * job.UsualRoundTripMs));
-        return record with { DeletionFactors = Set(record.DeletionFactors, factor) };
+        return record with { DeletionFactors = Set(record.DeletionFactors, job, view, factor) };
     }
 
     private static string? HarmOf(SlotJob job, SlotMove move, ClusterView view)
@@ -74,10 +102,11 @@ internal static class StallRules
 
         var expected = job.Expected!;
         var isFarAbove = job.StallMs > Math.Max(LeastHarmMs, MoveStall.SlowHost * (expected.LongestMs + (2 * job.UsualRoundTripMs)));
+        var symptom = job.StallMs == job.Report?.HeldMs ? "held its writes" : "did not answer";
         string?[] harms =
         [
             isFarAbove
-                ? $"{expected.Server} did not answer for {Words.Milliseconds(job.StallMs!.Value)} at the handover of slots "
+                ? $"{expected.Server} {symptom} for {Words.Milliseconds(job.StallMs!.Value)} at the handover of slots "
                     + $"{job.Slots.Brief()}, against an expected {Words.Milliseconds(expected.LongestMs)}."
                 : null,
             view.SlotCountOf(move.From) > 0 ? Failover(move.From, job.Source) : null,

@@ -128,4 +128,19 @@ public sealed class AuditTrailTests : IDisposable
     public void A_row_of_csv_is_quoted_and_runs_no_formula() => Assert.Equal(
         "1,2026-03-02T12:00:00.0000000+00:00,ann,test,'=1+1,\"a \"\"b\"\", c\",,h",
         AuditTrail.Csv(new AuditRow { Id = 1, At = TestClock.Start, By = "ann", Action = "test", Subject = "=1+1", Detail = "a \"b\", c", Hash = "h" }));
+
+    [Fact]
+    public async Task A_row_that_a_full_disk_has_delayed_is_stored_once_and_before_later_ones()
+    {
+        database.Disk.IsFull = true;
+        await audit.AddOrDeferAsync(new AuditEntry("ann", "halted", "cluster", "outage"), default);
+        await audit.MaybeSaveDeferredAsync(default);
+        database.Disk.IsFull = false;
+
+        await audit.AddAsync("ann", "resumed", "cluster", "", default);
+        await audit.MaybeSaveDeferredAsync(default);
+
+        Assert.Equal(["resumed", "halted"], (await audit.ListAsync(0, 10, default)).Select(row => row.Action));
+        Assert.True((await audit.VerifyAsync(default)).Intact);
+    }
 }

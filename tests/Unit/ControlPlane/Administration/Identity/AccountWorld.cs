@@ -16,16 +16,18 @@ internal sealed class AccountWorld : IDisposable
 
     public AccountWorld()
     {
-        Users = new UserStore(Plans.Database, Options, Plans.Real, QuickPasswords.Hasher);
+        Users = new UserStore(Plans.Database, Options, Plans.Real, QuickPasswords.Hasher, Changes);
         Keys = new ApiKeyStore(Plans.Database, Plans.Real, Options);
-        Sessions = new SessionStore(Plans.Database, Options, Plans.Real);
+        Sessions = new SessionStore(Plans.Database, Options, Plans.Real, Changes);
         Enrolment = new Enrolment(Users, new SignInThrottle(Options), new SetupCode(DateTimeOffset.MaxValue), Plans.Audit, Plans.Real);
-        accounts = new ProviderAccounts(Plans.Database, Keys, Plans.Audit, Plans.Real);
+        accounts = new ProviderAccounts(Plans.Database, Changes, Plans.Audit, Plans.Real);
     }
 
     public PlanWorld Plans { get; } = new();
 
     public SecurityOptions Options { get; } = new();
+
+    public AccessChanges Changes { get; } = new();
 
     public UserStore Users { get; }
 
@@ -52,7 +54,8 @@ internal sealed class AccountWorld : IDisposable
             new Claim(SessionClaims.UserId, user.Id.ToString(CultureInfo.InvariantCulture)),
             new Claim(SessionClaims.Stamp, user.Stamp),
             new Claim(SessionClaims.Session, session.ToString(CultureInfo.InvariantCulture)),
-        ]));
+        ],
+        "test"));
     }
 
     public void Dispose() => Plans.Dispose();

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Administration.Identity;
@@ -10,7 +11,13 @@ public sealed class ApiKeyStoreTests : IDisposable
     private readonly Microsoft.Extensions.Time.Testing.FakeTimeProvider time = TestClock.Real();
     private readonly ApiKeyStore keys;
 
-    public ApiKeyStoreTests() => keys = new ApiKeyStore(database, time);
+    public ApiKeyStoreTests()
+    {
+        keys = new ApiKeyStore(database, time);
+        using var db = database.CreateDbContext();
+        db.Users.Add(new UserRow { Name = "ann", Role = Roles.Administrator });
+        db.SaveChanges();
+    }
 
     public void Dispose() => database.Dispose();
 

@@ -60,7 +60,7 @@ public sealed class EmergencyAccessTests : IDisposable
     {
         await using var server = new ApiServer();
         await server.InitializeAsync();
-        var accounts = new ProviderAccounts(server.World.Database, server.Of<ApiKeyStore>(), server.World.Audit, TimeProvider.System);
+        var accounts = new ProviderAccounts(server.World.Database, new(), server.World.Audit, TimeProvider.System);
         var profile = new ProviderProfile(new(AccountWorld.Issuer, "1001"), PersonName.Of(AccountWorld.Issuer, "1001", "ann"), []);
         var key = await server.NewKeyAsync(Roles.Administrator, (await accounts.SignInAsync(profile, Roles.Administrator, default))!.Name);
         var root = $"/api/v1/users/{(await server.Of<UserStore>().AddAsync("root", Password, Roles.Administrator, default))!.Id}";

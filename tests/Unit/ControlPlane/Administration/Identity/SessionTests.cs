@@ -19,8 +19,8 @@ public sealed class SessionTests : IDisposable
 
     public SessionTests()
     {
-        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher);
-        sessions = new SessionStore(database, new SecurityOptions { MaxSessions = 2 }, time);
+        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher, new());
+        sessions = new SessionStore(database, new SecurityOptions { MaxSessions = 2 }, time, new());
     }
 
     public void Dispose() => database.Dispose();

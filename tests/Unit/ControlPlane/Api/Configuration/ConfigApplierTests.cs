@@ -45,20 +45,52 @@ public sealed class ConfigApplierTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, "*", "servers has no effect on ShardConsole's own nodes")]
-    [InlineData(true, "10.0.0.1:637", "servers \"10.0.0.1:637\" matches no server")]
-    [InlineData(true, "10.0.0.*", null)]
-    [InlineData(true, "cache-1", null)]
-    public async Task A_server_entry_without_effect_is_stored_with_a_warning(bool hasPrimaries, string name, string? warning)
+    [InlineData("", "*", "has no effect on ShardConsole's own nodes")]
+    [InlineData("10.0.0.1:6379", "10.0.0.1:637", "matches no server")]
+    public async Task A_server_entry_without_effect_is_refused_in_a_file_and_in_the_form(string address, string name, string problem)
     {
-        world.Fleet.Capabilities = world.Fleet.Capabilities with { HasPrimaries = hasPrimaries };
-        var server = world.Fleet.State.Nodes[0] with { Aliases = ["10.0.0.1:6379", "cache-1:6379"] };
-        world.Fleet.State = world.Fleet.State with { Nodes = [server] };
+        HaveServer(address);
 
-        var result = await ApplyAsync($"servers:\n  - {{name: \"{name}\", cpuMillicores: 100}}");
+        var refusal = await Assert.ThrowsAsync<InputException>(() => ApplyAsync(ServerEntry(name)));
+        var saved = await world.SettingsDesk.SaveAsync(
+            Settings with { Servers = [new(name) { CpuMillicores = 100 }] }, world.SettingsDesk.Current().Etag, "ann", "", default);
 
-        Assert.Equal(name, Assert.Single(Settings.Servers).Name);
-        Assert.Equal(warning, result.Warnings.SingleOrDefault()?.Split(". ")[0]);
+        Assert.Contains($"\"{name}\" {problem}", refusal.Message);
+        Assert.Contains($"\"{name}\" {problem}", saved.Detail);
+        Assert.Empty(Settings.Servers);
+    }
+
+    [Fact]
+    public async Task The_entry_of_a_server_that_has_gone_blocks_no_change()
+    {
+        HaveServer("10.0.0.1:6379");
+        Assert.Empty((await ApplyAsync(ServerEntry("10.0.0.*"))).Warnings);
+        HaveServer("10.0.1.1:6379");
+
+        var result = await ApplyAsync(ServerEntry("10.0.0.*").Replace("100", "200") + "\nsettings: {comfortZone: 0.6}");
+
+        Assert.Equal((0.6, 200), (Settings.ComfortZone, Settings.Servers[0].CpuMillicores));
+        Assert.Contains("matches no server", Assert.Single(result.Warnings));
+        Assert.Empty(world.Settings.Problems(Settings with { ComfortZone = 0.5 }));
+    }
+
+    [Fact]
+    public async Task A_file_that_is_applied_before_the_first_poll_alerts_of_its_entry_without_effect()
+    {
+        var (path, status) = (Path.Combine(world.Database.Folder.Path, "config.yaml"), new ConfigurationStatus());
+        using var watcher = new ConfigurationWatcher(
+            new ControlPlaneOptions { Config = path }, desk, status, world.Real, NullLogger<ConfigurationWatcher>.Instance);
+        await File.WriteAllTextAsync(path, ServerEntry("10.0.0.9"));
+        var polled = world.Fleet.State;
+        world.Fleet.State = polled with { Nodes = [] };
+        await watcher.PollAsync(default);
+        Assert.Equal((1, 0), (Settings.Servers.Count, status.Alerts.Count));
+
+        world.Fleet.State = polled;
+        HaveServer("10.0.0.1:6379");
+        await watcher.PollAsync(default);
+
+        Assert.Contains("\"10.0.0.9\" matches no server", Assert.Single(status.Alerts).Detail);
     }
 
     [Fact]
@@ -229,4 +261,11 @@ public sealed class ConfigApplierTests : IDisposable
         using var db = world.Database.CreateDbContext();
         return [.. table(db)];
     }
+
+    private static string ServerEntry(string name) => $"servers:\n  - {{name: \"{name}\", cpuMillicores: 100}}";
+
+    private void HaveServer(string address) => world.Fleet.State = world.Fleet.State with
+    {
+        Nodes = [world.Fleet.State.Nodes[0] with { Aliases = address.Length > 0 ? [address] : [] }],
+    };
 }

@@ -106,4 +106,16 @@ public sealed class ConfigurationTextTests
             Assert.True(schema.Evaluate(JsonSerializer.SerializeToElement(YamlReader.Read(text, ConfigurationShape.Root).Root)).IsValid));
         Assert.False(schema.Evaluate(JsonElement.Parse("""{"settings": {"comfortZon": 0.5}}""")).IsValid);
     }
+
+    [Fact]
+    public void A_value_keeps_its_limit_after_its_variables_are_filled_in()
+    {
+        var variables = new Dictionary<string, string> { ["A"] = new('a', 1000) };
+        YamlContent Read(string secret) => ConfigurationText.Read($"webhooks:\n  - {{name: a, events: [], secret: '{secret}'}}", variables);
+
+        Assert.Equal(2000, $"{Read("${A}${A}").Root["webhooks"]![0]!["secret"]}".Length);
+        Assert.StartsWith(
+            "line 2: webhooks[0].secret: with its variables it has 2001 characters",
+            Assert.Throws<InputException>(() => Read("${A}${A}a")).Message);
+    }
 }

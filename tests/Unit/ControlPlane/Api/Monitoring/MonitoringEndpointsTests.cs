@@ -38,6 +38,7 @@ public sealed class MonitoringEndpointsTests
             return (http.Response.StatusCode, Encoding.UTF8.GetString(body.ToArray()));
         }
 
+        await app.Services.GetRequiredService<UserStore>().AddAsync("test", "a long password 1", Roles.Viewer, default);
         async Task<string> KeyAsync(string scope) => (await app.Services.GetRequiredService<ApiKeyStore>()
             .CreateAsync(scope, Roles.Viewer, [scope], new Actor("test", ""), TimeSpan.FromDays(1), null, default)).Secret;
 

@@ -16,9 +16,9 @@ public sealed class PeopleTests : IDisposable
 
     public PeopleTests()
     {
-        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher);
+        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher, new());
         keys = new ApiKeyStore(database, time);
-        sessions = new SessionStore(database, new SecurityOptions(), time);
+        sessions = new SessionStore(database, new SecurityOptions(), time, new());
     }
 
     public void Dispose() => database.Dispose();
@@ -33,7 +33,6 @@ public sealed class PeopleTests : IDisposable
         await sessions.BeginAsync(ann.Id, "Firefox on Linux", "10.0.0.5", default);
 
         await users.ChangeAsync(ann.Id, null, null, default, disabled: true);
-        keys.Forget();
 
         Assert.Empty(await sessions.ListAsync(default));
         Assert.Null(await keys.FindAsync(secret, default));
@@ -71,7 +70,6 @@ public sealed class PeopleTests : IDisposable
         Assert.Equal(Roles.Administrator, (await keys.FindAsync(admin, default))!.Role);
 
         await users.ChangeAsync(ann.Id, Roles.Operator, null, default);
-        keys.Forget();
 
         Assert.Equal((Roles.Operator, Roles.Viewer), ((await keys.FindAsync(admin, default))!.Role, (await keys.FindAsync(viewer, default))!.Role));
     }

@@ -20,7 +20,7 @@ public sealed class SignInTests : IDisposable
 
     public SignInTests()
     {
-        users = new UserStore(database, options, time, QuickPasswords.Hasher);
+        users = new UserStore(database, options, time, QuickPasswords.Hasher, new());
         enrolment = new Enrolment(users, new SignInThrottle(options), code, new AuditTrail(database, time), time);
     }
 
@@ -80,7 +80,9 @@ public sealed class SignInTests : IDisposable
     {
         await enrolment.SetupAsync(code.Text, "ann", Password, default);
         using var together = new MeetingDatabase(database, guests: 6);
-        var meeting = new Enrolment(new UserStore(together, options, time, QuickPasswords.Hasher), new SignInThrottle(options), code, new AuditTrail(database, time), time);
+        var meeting = new Enrolment(
+            new UserStore(together, options, time, QuickPasswords.Hasher, new()),
+            new SignInThrottle(options), code, new AuditTrail(database, time), time);
 
         var tries = await Task.WhenAll(Enumerable.Range(0, 6).Select(i => Task.Run(() => meeting.SignInAsync("ann", $"wrong {i}", "10.0.0.1", default))));
 

@@ -37,12 +37,12 @@ public sealed class ApplyCommandTests(ApiServer server) : IClassFixture<ApiServe
     }
 
     [Fact]
-    public async Task A_warning_goes_to_standard_error()
+    public async Task A_server_entry_without_effect_fails_a_dry_run()
     {
         var run = await Administrator.RunAsync("apply", "-f", Write("servers: [{name: n1, cpuMillicores: 100}]"), "--dry-run");
 
-        Assert.Equal(ExitCodes.Differs, run.ExitCode);
-        Assert.StartsWith("Warning: servers has no effect on ShardConsole's own nodes.", run.Error);
+        Assert.Equal(ExitCodes.Usage, run.ExitCode);
+        Assert.Contains("\"n1\" has no effect on ShardConsole's own nodes.", run.Error);
     }
 
     private string Write(string text)

@@ -56,7 +56,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     {
         var handler = new CannedHandler(request => request.RequestUri!.AbsolutePath switch
         {
-            "/api/v1/cluster" => """{"hotKeysUnknown":"No server has reported hot keys."}""",
+            "/api/v1/cluster" => """{"status":"ok","hotKeysUnknown":"No server has reported hot keys."}""",
             "/api/v1/key-groups/slots" => """{"items":[{"slot":10778,"name":"user:1","key":"user:1","node":"n1"}]}""",
             _ => """{"items":[]}""",
         });
@@ -75,7 +75,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
             "/api/v1/segments?cursor=a%2Bb" => """{"items":[{"id":3,"scoreNow":40,"scorePeak":50}]}""",
             "/api/v1/patterns/hot-keys" => """{"items":[{"segment":3,"key":"cart\t\u001b[2J","share":0.5}]}""",
             "/api/v1/key-groups/slots" => """{"items":[{"slot":4128,"name":"{tenant-3}","node":"n1"}]}""",
-            _ => "{}",
+            _ => """{"status":"ok"}""",
         });
 
         var now = await new CommandRun(server) { Handler = handler }.RunAsync("top", "--limit", "2");
@@ -126,7 +126,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
         var shards = await new CommandRun(server) { Handler = handler }.RunAsync("shards");
 
         Assert.Equal("Hot spot\ta:1 exceeds its CPU comfort zone (79 % now)", status.Lines[^1].Replace('\u00A0', ' '));
-        Assert.Contains("790m\t790m\t700m", shards.Output, StringComparison.Ordinal);
+        Assert.Contains("79 %\t79 %\t-", shards.Output.Replace('\u00A0', ' '), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -229,7 +229,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     [InlineData("resume", 504, "<html>", ExitCodes.Unknown)]
     [InlineData("resume", 409, """{"code":"unknown","detail":"No reply."}""", ExitCodes.Unknown)]
     [InlineData("nodes", 200, "{}", ExitCodes.Failed)]
-    [InlineData("status", 200, """{"name":"older version"}""", ExitCodes.Failed)]
+    [InlineData("status", 200, """{"name":"another service"}""", ExitCodes.Failed)]
     public async Task A_response_of_another_shape_is_never_a_success(string verb, int status, string body, int exitCode)
     {
         var handler = new CannedHandler(_ => body, (HttpStatusCode)status);

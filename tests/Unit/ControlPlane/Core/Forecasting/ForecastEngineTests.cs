@@ -242,7 +242,7 @@ public sealed class ForecastEngineTests
     public void Options_outside_their_ranges_are_all_named()
     {
         Assert.Empty(new ForecastOptions().Problems());
-        Assert.Equal(2, new ForecastOptions { HistoryDays = 40, TimeZone = "Nowhere" }.Problems().Count);
+        Assert.Single(new ForecastOptions { TimeZone = "Nowhere" }.Problems());
         Assert.Contains("\"followerCpu\"", Assert.Single(new ForecastOptions { Metrics = "reads, followerCpu" }.Problems()), StringComparison.Ordinal);
         Assert.Equal([LoadMetric.Writes, LoadMetric.BytesIn], new ForecastOptions { Metrics = "writes,BytesIn, writes" }.LearntMetrics);
     }

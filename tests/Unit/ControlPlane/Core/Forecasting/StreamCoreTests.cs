@@ -88,15 +88,6 @@ public sealed class StreamCoreTests
         Assert.Equal([0, 1, -1, -1, -1, -1, -1, -1, -1, 2, 3, 4, 5, 6, 7, 8, -1], Experts.IssuedAt);
     }
 
-    [Theory]
-    [InlineData("prophet", "harmonic-log")]
-    [InlineData("theta", "holt-winters")]
-    [InlineData("smoothing-0.5", "holt-winters")]
-    [InlineData("regression", "regression-log")]
-    [InlineData("arima-linear", "arima")]
-    public void A_released_name_selects_the_nearest_model(string released, string model) =>
-        Assert.Equal(model, Experts.Switches[Experts.NumberOf(released)!.Value]);
-
     [Fact]
     public void No_name_selects_a_vacant_slot() => Assert.Null(Experts.NumberOf(""));
 

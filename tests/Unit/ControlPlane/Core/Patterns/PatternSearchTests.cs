@@ -10,7 +10,8 @@ public sealed class PatternSearchTests
     private static readonly PatternOptions Options = new();
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 50).Concat([128, 130, 159]).Select(seed =>
-        new TheoryDataRow<int>(seed).WithTrait("Tier", seed < 2 ? "Fast" : "Slow"))];
+        new TheoryDataRow<int>(seed).WithTrait("Tier", seed < 2 ? "Fast" : "Slow"))
+        .Select(row => row.Data is >= 10 and < 50 ? row.WithTrait("Job", "Long") : row)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.ControlPlane.Core.Planning;
@@ -106,16 +105,5 @@ public sealed class ScorerTests
         sum.Add(LoadRole.Lead, 1, -1);
 
         Assert.Equal(before.Select(v => Math.Round(v, 4)), sum.Scores().Select(v => Math.Round(v, 4)));
-    }
-
-    [Fact]
-    public void Options_outside_their_ranges_are_all_named()
-    {
-        Assert.Empty(new ScoringOptions().Problems());
-        Assert.Equal(
-            6, new ScoringOptions { ThresholdMillicores = 0, ComfortZone = 1.5, Quantile = 0.995, HorizonHours = 0.5, ForecastMaxAgeMinutes = 0, ReactiveHorizonMinutes = double.NaN }.Problems().Count);
-        Assert.Empty(new PlanningOptions().Problems());
-        Assert.Equal(
-            5, new PlanningOptions { MaxMoves = 0, MaxBytes = 0, Hysteresis = 0.9, MinGainMinutes = -1, ForecastTolerance = 0 }.Problems().Count);
     }
 }

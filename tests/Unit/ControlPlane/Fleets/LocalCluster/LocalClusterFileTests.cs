@@ -18,7 +18,6 @@ public sealed class LocalClusterFileTests : IDisposable
         var flags = cluster.Nodes[0].Arguments(options, cluster, folder, "").Chunk(2).ToLookup(pair => pair[0], pair => pair[1]);
 
         Assert.Equal(["11", "12", "13"], [.. flags["--memory-bytes"], .. flags["--disk-bytes-per-second"], .. flags["--network-bytes-per-second"]]);
-        Assert.Contains("--node-disk", Assert.Single(new LocalClusterOptions { NodeDiskBytesPerSecond = -1 }.Problems()), StringComparison.Ordinal);
     }
 
     [Theory]

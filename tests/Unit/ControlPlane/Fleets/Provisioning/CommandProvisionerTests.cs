@@ -14,12 +14,12 @@ public sealed class CommandProvisionerTests : IDisposable
     [Fact]
     public async Task The_command_gets_the_request_and_the_zones_but_no_secret()
     {
-        Environment.SetEnvironmentVariable("SHARDCONSOLE_PROVISIONER_TEST_SECRET", "secret");
+        Environment.SetEnvironmentVariable("SHARDCONSOLE_TEST_PROVISIONER_SECRET", "secret");
 
         var delivery = await StartAsync(
-            """echo "$1-$2-${SHARDCONSOLE_ZONES/,/-}$SHARDCONSOLE_PROVISIONER_TEST_SECRET:$3"; echo; echo '[::1]:7'""");
+            """echo "$1-$2-${SHARDCONSOLE_ZONES/,/-}$SHARDCONSOLE_TEST_PROVISIONER_SECRET:$3"; echo; echo '[::1]:7'""");
 
-        Environment.SetEnvironmentVariable("SHARDCONSOLE_PROVISIONER_TEST_SECRET", null);
+        Environment.SetEnvironmentVariable("SHARDCONSOLE_TEST_PROVISIONER_SECRET", null);
         Assert.Equal(["start-abc-a-b:2", "[::1]:7"], delivery.Names);
         Assert.Null(delivery.Problem);
     }

@@ -37,7 +37,7 @@ public sealed class ClientCountersTests
 
     [Fact]
     public void Redirects_and_monitoring_count_neither_as_commands_nor_as_errors() => Assert.Equal(
-        new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300) { RedirectsPerSecond = 6 },
+        new ClientFigures(100, 0.02, null, null, 4, 5, 1, 300) { RedirectsPerSecond = 6 },
         ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
 
     [Fact]
@@ -57,7 +57,31 @@ public sealed class ClientCountersTests
     }
 
     [Fact]
+    public void Percentiles_are_those_of_the_interval_however_long_the_server_has_been_fast()
+    {
+        var before = At(0, "run_id:a") with { Latency = Latency(fast: 1_000_000, slow: 0) };
+        var after = At(10, Busy) with { Latency = Latency(fast: 1_000_800, slow: 200) };
+
+        var figures = ClientCounters.Between(before, after)!.Figures;
+
+        Assert.Equal(0.013, figures.P50Ms!.Value, precision: 6);
+        Assert.Equal(7.8, figures.P99Ms!.Value, precision: 6);
+    }
+
+    [Theory]
+    [InlineData(500)]
+    [InlineData(20)]
+    public void Percentiles_are_unknown_without_a_call_and_after_a_reset(long fast)
+    {
+        var before = At(0, "run_id:a") with { Latency = Latency(fast: 500, slow: 0) };
+
+        Assert.Null(ClientCounters.Between(before, At(10, Busy) with { Latency = Latency(fast, slow: 0) })!.Figures.P99Ms);
+    }
+
+    [Fact]
     public void A_restart_is_a_gap() => Assert.Null(ClientCounters.Between(At(0, "run_id:before"), At(10, Busy)));
+
+    private static LatencyReading Latency(long fast, long slow) => new(new(new Dictionary<long, long> { [16] = fast, [8000] = slow }));
 
     private static NodeSnapshot At(int seconds, string info) => new(
         new("10.0.0.1", 6379), DateTimeOffset.UnixEpoch.AddSeconds(seconds), new ServerInfo(info.ReplaceLineEndings("\r\n")), true,

@@ -50,6 +50,20 @@ public sealed class FailoverViewTests
         Assert.Equal((3, Id('c')), (view.Shards.Length, view.Find(shard)!.Primary.Id));
     }
 
+    [Fact]
+    public void A_poll_that_reads_the_source_before_its_last_handover_and_the_target_after_it_keeps_the_shard_draining()
+    {
+        var shard = Poll(Before, Before, Before).SlotShards[0];
+        record = record with { Draining = [shard] };
+        string[] emptied = ["a - 1", "b - 3 0-16383", "c a 1"];
+
+        var torn = Poll(Before, emptied, Before);
+
+        Assert.Equal(0, torn.SlotCountOf(shard));
+        Assert.Equal(Id('a'), Poll(emptied, emptied, emptied).Find(shard)!.Primary.Id);
+        Assert.Equal([shard], record.Draining);
+    }
+
     private static string Id(char server) => new(server, 40);
 
     /// <param name="lines">One per server: its name, its primary or "-", its epoch and its slots.</param>

@@ -15,6 +15,8 @@ public sealed class JobStallTests
 {
     private const string Source = "used_memory:2500000000 used_memory_dataset:2300000000";
 
+    private const string Held = $"{Source} cmdstat_exec:calls=1,usec=1 cmdstat_evalsha:calls=1,usec=1";
+
     private static readonly MovePolicy Policy = new(true, false, "default", TimeSpan.FromMinutes(1));
 
     private readonly Dictionary<ulong, MoveSize> sizes = [];
@@ -123,6 +125,54 @@ public sealed class JobStallTests
         sizes.Clear();
 
         Assert.True(Assert.Single(Run().Measure).Weigh);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Held_jobs_are_sized_to_the_usual_stall(int seed)
+    {
+        var random = new Random(seed);
+        (info.Source, segmentBytes) = (Held, random.Next(10_000, 4_000_000));
+        Queue([.. Enumerable.Repeat((long)random.Next(1000, 10_000), 100)]);
+        var segment = StallRates.Of(view.Shards[0].Primary, view, ledger.Record).For(sizes[1].Keys, segmentBytes);
+
+        var job = Assert.Single(Run().Start);
+
+        Assert.InRange(job.Expected!.LongestMs, Math.Max(segment.LongestMs, 170), 230);
+        Assert.Equal(job.Expected.LongestMs + 1000, job.Hold!.DeadlineMs, 1.0);
+        Assert.Equal(job.Expected.LongestMs, job.Expected.TotalMs);
+    }
+
+    [Theory]
+    [InlineData(80_000_000, 0, "writes are held, because it runs transactions and scripts")]
+    [InlineData(90_000_000, 0, "would hold its writes for about 1.0 s to move 10 keys, which is longer than approved")]
+    [InlineData(900_000_000, 9500, "writes are held")]
+    [InlineData(1_000_000_000, 99_000, "and the limit is 10 s")]
+    public void A_long_hold_needs_consent_and_has_a_limit(long bytes, double accepted, string expected)
+    {
+        (info.Source, segmentBytes, acceptedMs) = (Held, bytes, accepted);
+        Queue(10);
+
+        Run();
+
+        Assert.Contains(expected, ledger.Moves[1].Log[^1].Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void After_a_job_has_outlasted_its_hold_the_next_is_weighed_and_smaller()
+    {
+        (info.Source, segmentBytes) = (Held, 1_000_000);
+        Queue([.. Enumerable.Repeat(10L, 30)]);
+        var first = Run().Start[0] with { Report = new() { OutlastedHold = true } };
+        var failed = ledger.Jobs.Single().Select(move => move.Enter(MigrationPhase.Preparing, 0, "") with { Job = first });
+        ledger = StallRules.Review(ledger, [.. failed], view, (_, _) => null);
+        view = view with { At = view.At.AddMinutes(1) };
+
+        Assert.True(Assert.Single(Run().Measure).Weigh);
+        sizes.Keys.ToList().ForEach(id => sizes[id] = new MoveSize(10, segmentBytes));
+        Assert.Equal((110, 50), (first.Keys, Assert.Single(Run().Start).Keys));
     }
 
     [Fact]

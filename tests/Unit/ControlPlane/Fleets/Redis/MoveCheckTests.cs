@@ -9,7 +9,8 @@ namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 public sealed class MoveCheckTests
 {
     private const string Healthy = "valkey_version:9.0.3 used_memory:1000000 maxmemory:0 evicted_keys:0 rdb_bgsave_in_progress:0 "
-        + "master_repl_offset:0 maxmemory_policy:noeviction io_threads_active:0 aof_enabled:0 used_cpu_user:1 used_cpu_sys:1";
+        + "master_repl_offset:0 maxmemory_policy:noeviction io_threads_active:0 aof_enabled:0 used_cpu_user:1 used_cpu_sys:1 "
+        + "role:master run_id:1 total_commands_processed:1 cmdstat_get:calls=1,usec=1";
 
     private static readonly NodeSetup Usual = new(MigrationDialect.Export, SlotStats.Enabled) { IoThreads = 1, Databases = 1 };
 

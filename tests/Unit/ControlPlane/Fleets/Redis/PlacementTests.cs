@@ -8,7 +8,7 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
-/// <summary>Three primaries and their replicas, in that order, on the hosts 10.0.0.N that a string of digits names.</summary>
+/// <summary>Primaries and their replicas, in that order, on the hosts 10.0.0.N that a string of digits names.</summary>
 public sealed class PlacementTests
 {
     private const long Giga = 1_000_000_000;
@@ -16,8 +16,11 @@ public sealed class PlacementTests
     [Theory]
     [InlineData("123231", null)]
     [InlineData("111111", null)]
-    [InlineData("112221", null)]
-    [InlineData("113321", "Most primaries share a host: valkey-cli -h 10.0.0.2 -p 7004 CLUSTER FAILOVER")]
+    [InlineData("112221", "Too few hosts for a failover: Add a third host.")]
+    [InlineData("113321", "Too many primaries share a host: valkey-cli -h 10.0.0.2 -p 7004 CLUSTER FAILOVER")]
+    [InlineData("11232311", "Too few hosts for a failover: Add a fifth primary or a fourth host.")]
+    [InlineData("111223222332", "Too many primaries share a host: valkey-cli -h 10.0.0.3 -p 7009 CLUSTER FAILOVER")]
+    [InlineData("111223222111", "Too many primaries share a host: a working replica in the host 10.0.0.3")]
     [InlineData("123132", "All copies share a host: valkey-cli -h 10.0.0.2 -p 7005 CLUSTER REPLICATE aaaaaaaa")]
     public void An_avoidable_single_point_of_failure_is_a_problem_with_its_repair(string hosts, string? expected)
     {
@@ -29,6 +32,65 @@ public sealed class PlacementTests
         Assert.Contains(expected?.Split(": ")[1] ?? "", problem?.Detail ?? "", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("111111222333")]
+    [InlineData("111223222332")]
+    [InlineData("111222333333")]
+    [InlineData("11112222332231")]
+    public void The_printed_failovers_end_in_a_placement_that_survives_the_loss_of_any_host(string start)
+    {
+        var (hosts, shards) = (start.ToCharArray(), start.Length / 2);
+        for (var repairs = 0; RepairOf(Cluster(new string(hosts))) is { } repair; repairs++)
+        {
+            Assert.InRange(repairs, 0, shards);
+            var replica = int.Parse(repair.Split(" -p ")[1][..4], null) - 7000;
+            (hosts[replica], hosts[replica - shards]) = (hosts[replica - shards], hosts[replica]);
+        }
+
+        Assert.All(hosts[..shards].CountBy(host => host), lost => Assert.True(shards - lost.Value > shards / 2, new string(hosts)));
+
+        static string? RepairOf(Topology topology) =>
+            topology.Servers.Select(server => FailureDomains.Hosts.Majority(server, topology)).FirstOrDefault(text => text is not null);
+    }
+
+    [Theory]
+    [InlineData("maxmemory:2000000000", "maxmemory:250000000 maxmemory_policy:allkeys-lru", "evict about 75")]
+    [InlineData("maxmemory:2000000000", "maxmemory:250000000", "refuse writes with OOM")]
+    [InlineData("maxmemory:0", "maxmemory:990000000", "CONFIG SET maxmemory 0")]
+    [InlineData("maxmemory:2000000000", "maxmemory:500000000 used_memory:499000000 maxmemory_policy:allkeys-lru", "evict about 50")]
+    [InlineData("maxmemory:2000000000", "maxmemory:2000000000 used_memory:3000000000", "Raise its maxmemory")]
+    [InlineData("maxmemory:2000000000", "maxmemory:1500000000", null)]
+    [InlineData("maxmemory:1000000000 maxmemory_policy:allkeys-lru", "maxmemory:1000000000 used_memory:1020000000", null)]
+    public void A_replica_that_could_not_keep_its_data_after_a_failover_degrades_the_cluster(string primary, string replica, string? harm)
+    {
+        var topology = Cluster("123231", primary, replica);
+
+        var problem = ServerConditions.ProblemsOf(topology.Servers.First(server => !server.Line.IsPrimary), topology).SingleOrDefault();
+
+        Assert.Equal(harm is null ? null : Impact.Degraded, problem?.Impact);
+        Assert.Contains(harm ?? "", problem?.Detail ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_doctor_names_a_replicas_stricter_memory_settings_before_they_do_harm()
+    {
+        var topology = Cluster(
+            "123231", "maxmemory:4000000000 maxmemory_policy:noeviction", "maxmemory:2000000000 maxmemory_policy:allkeys-lru");
+
+        var fixes = Diagnosis.Of(topology.Servers.First(server => !server.Line.IsPrimary), topology, "default")
+            .Where(found => found.Level == FindingLevel.Risk).Select(found => found.Fix);
+
+        Assert.Equal(["maxmemory 4000000000", "maxmemory-policy noeviction"], fixes.Select(fix => fix!.Split("CONFIG SET ")[1]));
+    }
+
+    [Fact]
+    public void No_failover_is_advised_to_a_replica_that_is_too_small()
+    {
+        var topology = Cluster("113321", "maxmemory:2000000000", "maxmemory:250000000");
+
+        Assert.Contains("a working replica", FailureDomains.Hosts.Majority(topology.Servers[0], topology), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Stated_zones_count_and_the_longest_pattern_wins()
     {
@@ -38,7 +100,7 @@ public sealed class PlacementTests
 
         Assert.Equal("aaabca", string.Concat(topology.Servers.Select(server => server.Zone)));
         Assert.Equal((200, Giga), (topology.Servers[0].Stated.CpuMillicores, topology.Servers[0].MemoryLimit));
-        Assert.Equal("Most primaries share a zone", ServerConditions.ProblemsOf(topology.Servers[0], topology).Single().Title);
+        Assert.Equal("Too many primaries share a zone", ServerConditions.ProblemsOf(topology.Servers[0], topology).Single().Title);
     }
 
     [Theory]
@@ -134,19 +196,22 @@ public sealed class PlacementTests
         Assert.Equal(isMigrating, (server with { Now = denied }).IsMigrating);
     }
 
-    private static Topology Cluster(string hosts, string info = "")
+    private static Topology Cluster(string hosts, string info = "", string ofReplicas = "")
     {
-        static string Id(int node) => new((char)('a' + node), 40);
-        string Line(int node, int self) => $"{Id(node)} 10.0.0.{hosts[node]}:{7000 + node}@0 {(node == self ? "myself," : "")}" + (node < 3
-            ? $"master - 0 0 {node} connected {5461 * node}-{(node == 2 ? 16383 : (5461 * node) + 5460)}"
-            : $"slave {Id(node - 3)} 0 0 0 connected");
+        var shards = Math.Max(3, hosts.Length / 2);
+        static string Id(int node) => new("abcdef0123456789"[node], 40);
+        string Line(int node, int self) => $"{Id(node)} 10.0.0.{hosts[node]}:{7000 + node}@0 {(node == self ? "myself," : "")}"
+            + (node < shards
+                ? $"master - 0 0 {node} connected {Slot.Count * node / shards}-{(Slot.Count * (node + 1) / shards) - 1}"
+                : $"slave {Id(node - shards)} 0 0 0 connected");
 
         var fields = "valkey_version:9.0.3 used_memory:1000000000 maxmemory:0 evicted_keys:0 rdb_bgsave_in_progress:0 master_repl_offset:0 "
             + $"used_cpu_user:1 used_cpu_sys:1 total_system_memory:{16 * Giga} {info}";
         NodeSnapshot[] snapshots =
         [
             .. hosts.Select((host, self) => new NodeSnapshot(
-                new ServerAddress($"10.0.0.{host}", 7000 + self), default, new ServerInfo(fields.Replace(' ', '\n')), true,
+                new ServerAddress($"10.0.0.{host}", 7000 + self), default,
+                new ServerInfo($"{fields} {(self < shards ? "" : ofReplicas)}".Replace(' ', '\n')), true,
                 NodeEntry.ParseAll(string.Join('\n', hosts.Select((_, node) => Line(node, self)))),
                 new NodeSetup(MigrationDialect.Export, SlotStats.Enabled))),
         ];

@@ -1,3 +1,8 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -7,6 +12,34 @@ namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
 public sealed class RedisAccessTests
 {
+    [Theory]
+    [InlineData("127.0.0.2", "127.0.0.2", SslPolicyErrors.RemoteCertificateNameMismatch, true)]
+    [InlineData("127.0.0.2", "second.test", SslPolicyErrors.RemoteCertificateNameMismatch, true)]
+    [InlineData("127.0.0.2", "127.0.0.3", SslPolicyErrors.RemoteCertificateNameMismatch, false)]
+    [InlineData("other.test", "second.test", SslPolicyErrors.RemoteCertificateNameMismatch, false)]
+    [InlineData("127.0.0.2", "127.0.0.2", SslPolicyErrors.RemoteCertificateChainErrors, false)]
+    public void A_trusted_certificate_may_name_the_server_or_any_seed(string host, string name, SslPolicyErrors errors, bool passes)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (request, names) = (new CertificateRequest("CN=server", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());
+        if (IPAddress.TryParse(name, out var address))
+        {
+            names.AddIpAddress(address);
+        }
+        else
+        {
+            names.AddDnsName(name);
+        }
+
+        request.CertificateExtensions.Add(names.Build());
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1));
+        var options = Read(new RedisOptions { Seeds = "rediss://127.0.0.1,rediss://second.test" }).TlsOptions(host);
+
+        var failure = Record.Exception(() => Assert.True(options.RemoteCertificateValidationCallback!(this, certificate, null, errors)));
+
+        Assert.Equal(passes ? null : typeof(AuthenticationException), failure?.GetType());
+    }
+
     [Theory]
     [InlineData("cache:7000, [::1]:7001,other", "cache:7000 [::1]:7001 other:6379", "default", "", false)]
     [InlineData("rediss://ops:p%40ss%2C@cache", "cache:6379", "ops", "p@ss,", true)]

@@ -115,12 +115,4 @@ public sealed class SimulatedFleetTests : IDisposable
 
         Assert.Equal(("hot", ReplicaPhase.Done), (again.State.Map.Exceptions.Single().Reason, again.State.ReplicaChanges.Single().Phase));
     }
-
-    [Fact]
-    public void Options_outside_their_ranges_are_named()
-    {
-        Assert.Empty(new SimulatedOptions { Nodes = 100, Segments = 16384 }.Problems());
-        Assert.Equal(
-            7, new SimulatedOptions { Nodes = 0, Segments = 100, ShardsPerNode = 0, NodeCpuMillicores = 1, EvenUse = 0, NodeGigabytes = 0, Days = 29 }.Problems().Count());
-    }
 }

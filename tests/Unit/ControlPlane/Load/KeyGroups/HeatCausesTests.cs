@@ -49,4 +49,25 @@ public sealed class HeatCausesTests
 
         Assert.Equal((2, remedies), (causes.Count, causes.Count(cause => cause.Remedy.Length > 0)));
     }
+
+    [Theory]
+    [InlineData(30, 150, 100, false)]
+    [InlineData(30, 150, 0, true)]
+    [InlineData(30, 300, 300, true)]
+    [InlineData(900, 150, 100, true)]
+    public void With_little_history_only_a_new_or_dominant_cause_is_named(double seconds, double load, double usual, bool isNamed)
+    {
+        var node = Reports.State().Nodes[0] with
+        {
+            Replicas = [new(new(1), ReplicaRole.Leader, 1, Reports.N1, 1, 1, 1, 1)],
+            Account = new("h", new(default, default, default)) { Cpu = new(500, 0, 0), BaselineSeconds = seconds },
+        };
+        var tenant = new HotSlot(1, 1, "t1", "n1", load, 0, 0, 1, 1, false) { Usual = new Baseline(usual).After(load, 500, 0, default) };
+
+        var server = HeatCauses.Of(node, FleetState.Unknown, [tenant], _ => new(500), null, [], null);
+
+        Assert.Equal(isNamed, HeatText.MainCause(server, withRemedy: false).Contains("t1", StringComparison.Ordinal));
+        Assert.Equal(isNamed, server.Causes[0].Slot == 1);
+        Assert.Equal(!isNamed, server.Unknown.Any(note => note.StartsWith("The main cause is not known", StringComparison.Ordinal)));
+    }
 }

@@ -131,7 +131,7 @@ public abstract class DatabaseContract : IDisposable
         await using var db = Database.CreateDbContext();
         db.Users.AddRange(names.Reverse().Select(name => new UserRow { Name = name, Role = Roles.Administrator }));
         await db.SaveChangesAsync();
-        var users = new UserStore(Database, new SecurityOptions(), world.Real, QuickPasswords.Hasher);
+        var users = new UserStore(Database, new SecurityOptions(), world.Real, QuickPasswords.Hasher, new());
         var listed = await users.ListAsync(default);
 
         var removals = await Task.WhenAll(listed.Select(user => Task.Run(() => users.RemoveAsync(user.Id, default))));

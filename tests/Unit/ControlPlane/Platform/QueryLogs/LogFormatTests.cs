@@ -82,6 +82,7 @@ public sealed class LogFormatTests
     [InlineData("1773468000,web-1,a,GET\n", "--columns")]
     [InlineData("{\"when\":1773468000,\"what\":\"a\"}\n", "--columns")]
     [InlineData("01/02/2026 08:00,a,GET\n", "--time-format")]
+    [InlineData("46095,a,GET\n", "--time-format to Unix or Spreadsheet")]
     [InlineData("[{\"ts\":1773468000,\"key\":\"a\"}]\n", "one object per line")]
     public void An_ambiguous_log_is_refused_with_the_remedy(string text, string remedy) =>
         Assert.Contains(remedy, Read(text).Reader.Failure, StringComparison.Ordinal);

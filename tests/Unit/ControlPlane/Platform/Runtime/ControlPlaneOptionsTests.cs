@@ -5,15 +5,6 @@ namespace ShardConsole.Unit.ControlPlane.Platform.Runtime;
 public sealed class ControlPlaneOptionsTests
 {
     [Theory]
-    [InlineData(0.0)]
-    [InlineData(0.5)]
-    [InlineData(-1.0)]
-    [InlineData(1001.0)]
-    [InlineData(double.NaN)]
-    public void A_clock_that_stands_or_runs_away_is_refused(double factor) =>
-        Assert.StartsWith("--clock ", Assert.Single(new ControlPlaneOptions { Clock = factor }.Problems()), StringComparison.Ordinal);
-
-    [Theory]
     [InlineData(null, false, 1)]
     [InlineData(null, true, 144)]
     [InlineData(60.0, true, 60)]

@@ -8,7 +8,6 @@ public sealed class CsvSplitterTests
     [InlineData("6B80FF")]
     [InlineData("FFFE6B00")]
     [InlineData("EFBBBF6B")]
-    [InlineData("6B1FC2A06B")]
     public void A_binary_key_keeps_its_bytes_in_a_record_with_quotes(string hex)
     {
         var key = RawText.Decode(Convert.FromHexString(hex));
@@ -16,14 +15,6 @@ public sealed class CsvSplitterTests
         var fields = new CsvSplitter(',', trim: true).Split($"{key},\"{key}\"");
 
         Assert.Equal([hex, hex], fields!.Select(field => Convert.ToHexString(RawText.Encode(field))));
-    }
-
-    [Fact]
-    public void No_break_spaces_are_trimmed_only_outside_quotes()
-    {
-        var fields = new CsvSplitter(',', trim: true).Split("a\u00A0,\u00A0\"\u00A0b,c\"\u00A0");
-
-        Assert.Equal(["a", "\u00A0b,c"], fields!);
     }
 
     [Theory]

@@ -9,12 +9,12 @@ public sealed class InputFileTests
     private const string Text = "caf\u00e9\r\nb\rc\n\nd";
 
     [Theory]
+    [InlineData("utf-8", false)]
     [InlineData("utf-8", true)]
     [InlineData("utf-16", true)]
-    [InlineData("utf-16", false)]
     [InlineData("utf-16BE", true)]
-    [InlineData("utf-16BE", false)]
     [InlineData("utf-32", true)]
+    [InlineData("utf-32BE", true)]
     public void Every_encoding_and_compression_gives_the_same_lines(string encoding, bool hasMark)
     {
         var plain = Encoding.GetEncoding(encoding).GetBytes((hasMark ? "\ufeff" : "") + Text);
@@ -22,6 +22,18 @@ public sealed class InputFileTests
         Assert.All([plain, Gzip(plain), Zstd(plain)], bytes =>
             Assert.Equal(["caf\u00e9", "b", "c", "", "d"], Lines(new MemoryStream(bytes))));
     }
+
+    [Theory]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void Utf16_without_a_byte_order_mark_is_refused_with_the_remedy(string encoding) => Assert.Equal(
+        "line 1: the text is not UTF-8; save the file as UTF-8.", Refusal(new MemoryStream(Encoding.GetEncoding(encoding).GetBytes(Text))));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("EFBBBF")]
+    public void A_line_keeps_the_bytes_that_are_not_utf8(string mark) => Assert.Equal(
+        "6BE9C3A985FF", Convert.ToHexString(RawText.Encode(Lines(new MemoryStream(Convert.FromHexString($"{mark}6BE9C3A985FF0A")))[0])));
 
     [Fact]
     public void A_zstd_file_that_is_cut_off_anywhere_is_refused()
@@ -64,7 +76,7 @@ public sealed class InputFileTests
     public void A_compression_bomb_is_refused_early()
     {
         using var file = new InputFile(new Repeated(Gzip(new byte[1 << 20])), long.MaxValue, TestContext.Current.CancellationToken);
-        var (buffer, total) = (new byte[1 << 18], 0L);
+        var (buffer, total) = (new char[1 << 18], 0L);
 
         var error = Assert.Throws<InputException>(() =>
         {

@@ -82,6 +82,13 @@ public sealed class EventFileTests
         Assert.Empty(read.Warnings);
     }
 
+    [Theory]
+    [InlineData("name,series,rule,minutes,factor\nK\u00f6ln,*,daily 09:00,1,2\n", 2)]
+    [InlineData("BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:1\nSUMMARY:K\u00f6ln\nEND:VEVENT\n", 4)]
+    public void Text_that_is_not_utf8_is_refused_with_its_line(string text, int line) => Assert.Equal(
+        $"line {line}: the text is not UTF-8; save the file as UTF-8.",
+        Assert.Throws<InputException>(() => EventImport.Read(Encoding.Latin1.GetBytes(text), "UTC", null, [], Now, default)).Message);
+
     [Fact]
     public void The_number_of_events_is_limited()
     {

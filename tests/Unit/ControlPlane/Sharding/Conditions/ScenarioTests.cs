@@ -112,16 +112,4 @@ public sealed class ScenarioTests
 
         Assert.DoesNotContain("client-errors", await scene.PollAsync());
     }
-
-    [Fact]
-    public async Task A_node_of_an_older_release_has_an_unknown_account()
-    {
-        using var scene = new ConditionScene(ServerKinds.Nodes);
-        scene.First = new() { Node = new() { Status = status => status with { Account = null } } };
-
-        Assert.Empty(await scene.PollAsync());
-
-        Assert.Equal([false, true, true], scene.World.Fleet.State.Nodes.Select(node => node.Account is not null));
-        Assert.Contains("older release", scene.World.Fleet.State.Nodes[0].NoAccount, StringComparison.Ordinal);
-    }
 }

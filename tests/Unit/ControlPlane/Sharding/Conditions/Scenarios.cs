@@ -78,6 +78,8 @@ internal static class Scenarios
         ["bus-unreachable"] = Server(new() { Lines = (".1:7001@0 master", ".1:7001@0 master,fail?") }),
         ["no-failover"] = Server(new() { Lines = ("slave a", "slave,nofailover a") }),
         ["shared-majority"] = Server(new() { Zones = "aacbca" }),
+        ["too-few-domains"] = Server(new() { Zones = "aabbba" }),
+        ["replica-too-small"] = Server(new() { Info = "maxmemory:1000", OfReplica = true }),
         ["shared-copies"] = Server(new() { Zones = "abcaca" }),
         ["throttled"] = Reads(new() { Millicores = 120, Server = new() { Plateau = 120 } }),
         ["cpu-limit"] = Does(s =>

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -17,6 +18,21 @@ public sealed class HealthCheckTests
 {
     private static readonly FleetCapabilities Primaries = FleetCapabilities.All with { HasPrimaries = true };
     private static readonly NodeProblem DiskFull = new("Disk full", "Free some space.", IsFault: true);
+
+    [Theory]
+    [InlineData("data-lost", true)]
+    [InlineData("saturated", true)]
+    [InlineData("overload", false)]
+    public void The_status_is_not_ok_while_a_critical_incident_holds(string kind, bool isDegraded)
+    {
+        var condition = new IncidentCondition(kind, kind, "n1", ConditionTable.Of(kind).Severity, "Trouble on n1", "", "", default);
+        var calm = new ClusterHealth(ClusterStatus.Ok, "", 0, new Dictionary<ShardId, ClusterStatus>());
+
+        var health = calm.With([new Incident(7, CauseGroup.Other, default, [condition])]);
+
+        Assert.Equal(isDegraded ? (ClusterStatus.Degraded, "Critical incident 7 is open: Trouble on n1.") : (ClusterStatus.Ok, ""),
+            (health.Status, health.Reason));
+    }
 
     [Fact]
     public void A_cluster_with_all_nodes_up_is_ok() => Assert.Equal("Ok 0/0/0 ", Describe(Serving()));

@@ -19,8 +19,12 @@ public sealed class JoinCommandTests
     [InlineData("fd00::1", "[fd00::1]:7201")]
     public void Elsewhere_it_binds_the_machine_s_address_and_names_the_certificates_that_it_needs(string host, string seed) =>
         Assert.Equal(
-            $"shardconsole node --name node-1 --data data/node-1 --bind ADDRESS --seed {seed} --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane https://console",
+            $"shardconsole node --name node-1 --data data/node-1 --bind ADDRESS --seed {seed} --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane-certificate CA.pem --control-plane https://console",
             JoinCommand.Of(At(host), Program, "https://console", isSecured: true));
+
+    [Fact]
+    public void A_cluster_without_TLS_gets_a_command_that_accepts_clear_text() => Assert.Contains(
+        " --insecure clear-text ", JoinCommand.Of(At("10.0.0.1"), Program, "http://console", isSecured: false), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("/opt/shardconsole/ShardConsole.NodeAgent", "/opt/shardconsole/ShardConsole.NodeAgent --name")]

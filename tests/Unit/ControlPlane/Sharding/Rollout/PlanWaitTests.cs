@@ -109,15 +109,15 @@ public sealed class PlanWaitTests : RolloutCase
     }
 
     [Fact]
-    public void A_plan_beyond_the_limit_of_an_older_meta_leader_warns()
+    public void A_plan_beyond_the_meta_leaders_own_limit_warns()
     {
-        var older = Reports.State();
-        var upgraded = older with { Nodes = [.. older.Nodes.Select(node => node with { OwnComfortPercent = 0 })] };
+        var following = Reports.State();
+        var limited = following with { Nodes = [.. following.Nodes.Select(node => node with { OwnComfortPercent = 70 })] };
         static NodeFinding[] Target(double after) => [new(Reports.N2.ToString(), 0.3, after)];
 
-        Assert.Contains("exceeds 70 %", Assert.Single(NodeLimits.Warnings(Plan, Target(0.74), older)), StringComparison.Ordinal);
-        Assert.Empty(NodeLimits.Warnings(Plan, Target(0.66), older));
-        Assert.Empty(NodeLimits.Warnings(Plan, Target(0.74), upgraded));
+        Assert.Contains("exceeds 70 %", Assert.Single(NodeLimits.Warnings(Plan, Target(0.74), limited)), StringComparison.Ordinal);
+        Assert.Empty(NodeLimits.Warnings(Plan, Target(0.66), limited));
+        Assert.Empty(NodeLimits.Warnings(Plan, Target(0.74), following));
     }
 
     [Theory]

@@ -48,6 +48,6 @@ public sealed class SteeringOnPaperTests
             return exact with { Cpu = exact.Cpu with { Risk = new ForecastRisk([.. exact.Cpu.Frame.Mean.Select(c => Array.ConvertAll(c, v => spread * v))], []) } };
         }
 
-        return PaperCase.Run(Cluster, came, new ControlReplay(Scoring, new PlanningOptions { ExactAssignments = 0 }, 300, Forecast) { Steers = steers });
+        return PaperCase.Run(Cluster, came, new ControlReplay(Scoring, new PlanningOptions(), 300, Forecast) { Steers = steers });
     }
 }

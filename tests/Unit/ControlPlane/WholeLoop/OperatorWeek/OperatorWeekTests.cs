@@ -17,8 +17,8 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [InlineData(3, Traits = ["Tier", "Slow"])]
+    [InlineData(4, Traits = ["Tier", "Slow"])]
     public async Task A_week_goes_as_the_operator_decided(int seed)
     {
         var run = await RunAsync(seed);
@@ -48,6 +48,7 @@ public sealed class OperatorWeekTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Many_weeks_go_as_the_operator_decided()
     {
         var runs = new List<Run>();

@@ -33,6 +33,17 @@ public sealed class RecoveryPlannerTests
     }
 
     [Fact]
+    public void Function_libraries_are_kept_and_every_survivor_may_still_import_its_own()
+    {
+        var library = new StoredLibrary("lib", [1], []);
+
+        var plan = Plan(Survivor(1, Former with { Libraries = new LibrarySet { All = [library] } }), Survivor(2, null));
+
+        Assert.Same(library, Assert.Single(plan.Meta.Libraries.All));
+        Assert.Equal(plan.Genesis.Members.Select(member => member.Id), plan.Meta.Libraries.AwaitedImports);
+    }
+
+    [Fact]
     public void Each_shard_comes_from_the_survivor_with_the_most_up_to_date_log()
     {
         var plan = Plan(

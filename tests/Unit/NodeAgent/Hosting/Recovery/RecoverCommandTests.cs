@@ -4,11 +4,13 @@ using ShardConsole.NodeAgent.Hosting.Recovery;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Commands.Functions;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 using ShardConsole.Unit.NodeAgent.Coordination.Replicas;
+using ShardConsole.Unit.NodeAgent.Redis.Commands.Scripts;
 
 namespace ShardConsole.Unit.NodeAgent.Hosting.Recovery;
 
@@ -37,6 +39,18 @@ public sealed class RecoverCommandTests : IDisposable
         Assert.Equal("the key of the cluster", File.ReadAllText(Path.Combine(Target, "n1", "cluster.key")));
         Assert.Throws<StartupException>(() => RecoveryFence.ThrowIfSet(two));
         AssertRefused("was recovered already", one, "--to", Target + "2", "--accept-data-loss");
+    }
+
+    [Fact]
+    public void Function_libraries_that_were_not_imported_yet_reach_the_new_folder()
+    {
+        var folder = Folder("one", node: 1, shard: 1);
+        LibraryCluster.WriteFile(folder, result: 1, writtenMs: 5000);
+
+        Assert.Equal(0, Run(folder, "--to", Target, "--accept-data-loss").Item1);
+
+        var library = Assert.Single(new LibraryFile(Path.Combine(Target, "n1")).Read(out _));
+        Assert.Equal(("lib", 5000), (library.Name, library.FileTimeMs));
     }
 
     [Fact]

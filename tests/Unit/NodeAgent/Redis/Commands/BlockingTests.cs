@@ -1,6 +1,7 @@
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Commands.Blocking;
+using ShardConsole.NodeAgent.Redis.Commands.Collections;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -177,6 +178,36 @@ public sealed class BlockingTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_blocked_client_whose_disconnect_could_not_be_noticed_is_closed_and_takes_nothing(bool isBlockedFirst)
+    {
+        var (client, flood) = (Connect(), Flood());
+        await client.SendAsync(isBlockedFirst ? "BLPOP a 0\r\n" : $"BLPOP a 0\r\n{flood}");
+        await client.SendAsync(isBlockedFirst ? flood : "");
+
+        var replies = await client.ReadToEndAsync();
+        Apply("RPUSH a 1");
+
+        Assert.Equal("-TRYAGAIN The connection is closing; the command was not executed\r\n", replies);
+        Assert.Equal(":1\r\n:0\r\n", await Connect().CallAsync("LLEN a\r\nEXISTS {a}x"));
+    }
+
+    [Fact]
+    public async Task A_pop_that_finds_its_element_may_have_any_amount_behind_it()
+    {
+        Apply("RPUSH a 1");
+        var (client, proposed) = (Connect(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        (replica.Keeps, replica.OnKept) = (true, _ => proposed.TrySetResult());
+
+        await client.SendAsync($"BLPOP a 0\r\n{Flood()}");
+        await proposed.Task;
+        ApplyKept();
+
+        await client.ExpectAsync($"{Popped("1")}+OK\r\n");
+    }
+
+    [Theory]
     [InlineData("BLPOP a 0", "RPUSH a 1", "*2 $1 a $1 1")]
     [InlineData("BLMOVE a {a}to LEFT LEFT 0", "RPUSH a 1", "$1 1")]
     [InlineData("BZPOPMIN a 0", "ZADD a 2 x", "*3 $1 a $1 x $1 2")]
@@ -280,7 +311,7 @@ public sealed class BlockingTests : IAsyncDisposable
     public async Task Nothing_is_proposed_before_all_members_know_the_command()
     {
         Apply("RPUSH a 1");
-        view.CommandLevel--;
+        view.CommandLevel = CollectionRows.Level - 1;
         var client = Connect();
         await client.SendAsync("BLPOP a 0\r\n");
 
@@ -304,6 +335,13 @@ public sealed class BlockingTests : IAsyncDisposable
     private static string Popped(string element) => $"*2\r\n$1\r\na\r\n$1\r\n{element}\r\n";
 
     private static string Moved(NodeId node) => $"-MOVED 15495 10.0.0.{node.Value}:{7000 + node.Value}\r\n";
+
+    /// <summary>Lowers the limit of buffered input, and returns a command that exceeds it.</summary>
+    private string Flood()
+    {
+        var bytes = services.Options.MaxOutstandingBytes = 64 << 10;
+        return $"*3\r\n$3\r\nSET\r\n$4\r\n{{a}}x\r\n${bytes}\r\n{new string('v', bytes)}\r\n";
+    }
 
     private TestClient Connect()
     {

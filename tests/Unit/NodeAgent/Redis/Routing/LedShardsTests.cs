@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Time.Testing;
 using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Unit.NodeAgent.Redis.Clients;
 
@@ -11,7 +11,7 @@ public sealed class LedShardsTests
     private static readonly TimeSpan LongAgo = TimeSpan.FromMinutes(1);
 
     private readonly FakeNodeView view = new(nodes: 2, segmentCount: 64);
-    private readonly FakeTimeProvider clock = TestClient.NewClock();
+    private readonly TimerClock clock = TestClient.NewClock();
     private readonly FakeReplica led;
     private readonly FakeReplica followed;
 
@@ -80,6 +80,44 @@ public sealed class LedShardsTests
     }
 
     [Fact]
+    public async Task Nothing_is_cleared_just_after_a_segment_has_left_for_a_node_that_may_have_been_asked_before()
+    {
+        await using var client = new TestClient(view, clock: clock);
+        await client.CallAsync($"SET {KeyOf(led)} v");
+        SegmentOfOtherShard().LeftAt = clock.GetTimestamp();
+
+        Assert.Equal($"-{Replies.SegmentMoved}\r\n:1\r\n", await client.CallAsync("FLUSHALL\r\nDBSIZE"));
+
+        clock.Advance(client.Options.FlushSettleTime);
+        Assert.Equal("+OK\r\n:0\r\n", await client.CallAsync("FLUSHALL\r\nDBSIZE"));
+    }
+
+    [Fact]
+    public async Task A_flush_that_waited_for_a_cut_over_is_not_acknowledged_if_the_segment_has_left()
+    {
+        await using var client = new TestClient(view, clock: clock);
+        var (segment, held) = (SegmentOfOtherShard(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        (segment.State, clock.OnTimer) = (SegmentState.Frozen, () => held.TrySetResult());
+        await client.SendAsync("FLUSHALL\r\n");
+        await held.Task;
+
+        (segment.State, segment.LeftAt) = (SegmentState.Retained, clock.GetTimestamp());
+        view.Change();
+
+        await client.ExpectAsync($"-{Replies.MovedDuringFlush}\r\n");
+    }
+
+    [Fact]
+    public async Task A_flush_waits_for_a_complete_copy_that_its_source_may_have_given_up()
+    {
+        await using var client = new TestClient(view, clock: clock);
+        var segment = SegmentOfOtherShard();
+        (segment.State, segment.Ready) = (SegmentState.Importing, true);
+
+        await ExpectAfterHoldingAsync(client, "FLUSHALL", Replies.TryAgain);
+    }
+
+    [Fact]
     public async Task A_shard_of_other_nodes_is_their_business_and_one_that_cannot_be_opened_here_is_answered_for_by_its_leader()
     {
         var alone = new FakeNodeView(nodes: 2, segmentCount: 64);
@@ -114,6 +152,8 @@ public sealed class LedShardsTests
         view.Add(replica);
         return replica;
     }
+
+    private SegmentReplica SegmentOfOtherShard() => led.Segment(new SegmentId((ushort)view.Map.Owners.IndexOf(followed.Shard)));
 
     private string KeyOf(FakeReplica replica) =>
         Enumerable.Range(0, 1000).Select(i => $"k{i}").First(k => view.Map.OwnerOf(view.Map.SegmentOf(Slot.Of(System.Text.Encoding.ASCII.GetBytes(k)))) == replica.Shard);

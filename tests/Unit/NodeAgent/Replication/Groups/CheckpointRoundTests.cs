@@ -197,7 +197,7 @@ public sealed class CheckpointRoundTests : IDisposable
     public void The_meta_group_keeps_its_own_record_if_Raft_ignores_a_snapshot()
     {
         byte[] own = [1, 2, 3];
-        var meta = Meta(new GroupLog(new HardState(1, 0, 20), new SnapshotMark(20, 1, Voters)), own);
+        var meta = Meta(new GroupLog(new HardState(2, 0, 20), new SnapshotMark(20, 2, Voters)), own);
 
         Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), Received(), 0));
 

@@ -14,18 +14,27 @@ public sealed class PostgresTlsTests : IDisposable
     public void Dispose() => home.Delete(recursive: true);
 
     [Theory]
-    [InlineData("", "", SslMode.Prefer)]
+    [InlineData("sslmode=prefer", "", SslMode.Prefer)]
     [InlineData("sslmode=require", "", SslMode.Require)]
     [InlineData("sslmode=require&sslrootcert=$CA", "", SslMode.VerifyCA)]
-    [InlineData("sslrootcert=$CA", "", SslMode.VerifyCA)]
+    [InlineData("sslrootcert=$CA", "", SslMode.VerifyFull)]
     [InlineData("sslmode=require", "PGSSLROOTCERT=$CA", SslMode.VerifyCA)]
     [InlineData("sslmode=require", "HOME=$HOME", SslMode.VerifyCA)]
     [InlineData("sslmode=disable", "HOME=$HOME", SslMode.Disable)]
     [InlineData("sslrootcert=system", "", SslMode.VerifyFull)]
     [InlineData("", "PGSSLMODE=verify-full", SslMode.VerifyFull)]
-    [InlineData("", "PGREQUIRESSL=1", SslMode.Require)]
+    [InlineData("host=localhost", "PGREQUIRESSL=1", SslMode.Require)]
     public void Whatever_makes_libpq_verify_makes_us_verify(string query, string variable, SslMode mode) =>
         Assert.Equal(mode, Parse(query, variable).SslMode);
+
+    [Theory]
+    [InlineData("db", SslMode.VerifyFull)]
+    [InlineData("10.0.0.1", SslMode.VerifyFull)]
+    [InlineData("localhost,db", SslMode.VerifyFull)]
+    [InlineData("localhost,127.0.0.1:6432,[::1]", SslMode.Prefer)]
+    [InlineData("/run/postgresql", SslMode.Prefer)]
+    public void A_server_on_another_machine_is_verified_by_default(string hosts, SslMode mode) =>
+        Assert.Equal(mode, Parse($"host={hosts}", "").SslMode);
 
     [Theory]
     [InlineData("sslmode=require&sslrootcert=system", "", "needs sslmode=verify-full")]

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -12,7 +13,7 @@ using ClusterTopology = ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster.Topo
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
 
 /// <summary>Model Valkey servers behind the product's <see cref="RedisFleet"/>. Each primary has one replica.</summary>
-internal sealed class ValkeyCluster : ModelCluster
+internal sealed class ValkeyCluster : ModelCluster, IServerConfig
 {
     private readonly List<ValkeyServer> all = [];
     private readonly List<Copy> copies = [];
@@ -52,7 +53,20 @@ internal sealed class ValkeyCluster : ModelCluster
     public override Dictionary<string, string?> Flags(Mode mode) =>
         new() { ["Fleet:Kind"] = "redis", ["Redis:Seeds"] = NameOf(0), ["Redis:AllowMoves"] = $"{mode != Mode.Watching}" };
 
-    public override void Register(IServiceCollection services) => topology = null;
+    public override void Register(IServiceCollection services)
+    {
+        topology = null;
+        services.AddSingleton<IServerConfig>(this);
+    }
+
+    public Task<string?> GetAsync(ServerAddress server, string setting, CancellationToken cancellation) =>
+        Task.FromResult(At(server).Settings.GetValueOrDefault(setting));
+
+    public Task SetAsync(ServerAddress server, string setting, string value, CancellationToken cancellation)
+    {
+        At(server).Settings[setting] = value;
+        return Task.CompletedTask;
+    }
 
     public override Task OpenAsync(WeekPlane plane) => plane.Get<RedisFleet>().LoadAsync(default);
 
@@ -160,6 +174,9 @@ internal sealed class ValkeyCluster : ModelCluster
     private bool IsUp(ValkeyServer server) => !Down.Contains(server.Number);
 
     private ValkeyServer Find(NodeId node) => all.Single(server => IdOf(server.Number) == node);
+
+    private ValkeyServer At(ServerAddress address) => all.Find(server => server.Address == address && IsUp(server))
+        ?? throw new ServerException(ServerFault.Unreachable, $"{address} does not respond.");
 
     private long BytesOf(SlotSet slots) => ValkeyJobs.SegmentsIn(slots).Sum(Shape.BytesOf);
 

@@ -18,8 +18,9 @@ internal static class ValkeyJobs
     /// <summary>Returns the jobs to cancel.</summary>
     public static Task<List<JobCancel>> FollowAsync(RedisFleet fleet) => fleet.UpdateAsync((ledger, view) =>
     {
+        static JobCounts Counts(SlotJob job) => new(0, job.Keys) { Sample = new(job.Keys, null) };
         var steps = ledger.Jobs.Select(job =>
-            new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, new JobCounts(0, job[0].Job!.Keys)).Run()).ToList();
+            new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, Counts(job[0].Job!)).Run()).ToList();
         return (ledger.With(steps.SelectMany(step => step.Moves)), steps.Select(step => step.Cancel).OfType<JobCancel>().ToList());
     });
 

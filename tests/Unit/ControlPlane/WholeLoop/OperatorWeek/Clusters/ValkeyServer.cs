@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Members;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.OperatorWeek.Clusters;
@@ -21,6 +22,9 @@ internal sealed class ValkeyServer(int number)
 
     public SlotSet Slots { get; set; } = SlotSet.Empty;
 
+    /// <summary>What CONFIG GET and CONFIG SET act on.</summary>
+    public Dictionary<string, string> Settings { get; } = new() { [ReplicaMigration.Setting] = "yes" };
+
     /// <summary>Its latest export.</summary>
     public EngineJob? Job { get; set; }
 
@@ -36,7 +40,7 @@ internal sealed class ValkeyServer(int number)
             $"used_memory_rss:{bytes + 2_000_000}", $"used_memory_dataset:{bytes}", "used_memory_startup:1000000",
             $"maxmemory:{MaxMemory}", "maxmemory_policy:noeviction", "evicted_keys:0", "rdb_bgsave_in_progress:0", "master_repl_offset:0",
             "master_link_status:up", "connected_clients:3", $"db0:keys={bytes / ValkeyJobs.BytesPerKey},expires=0",
-            .. Enumerable.Range(0, replicas).Select(i => $"slave{i}:state=online,offset=0,lag=0"),
+            "cmdstat_get:calls=1,usec=1", .. Enumerable.Range(0, replicas).Select(i => $"slave{i}:state=online,offset=0,lag=0"),
         ];
         var lines = view.Select(line => line.Id == Id ? Line(isSelf: true, hasFailed: false) : line);
         var setup = new NodeSetup(MigrationDialect.Export, SlotStats.Enabled) { IoThreads = 1 };

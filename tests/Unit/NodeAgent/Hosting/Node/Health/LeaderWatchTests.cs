@@ -26,7 +26,7 @@ public sealed class LeaderWatchTests
         watch.Observe([new(Shard, 40, true)], 0);
         watch.Observe([new(Shard, 41, false)], 1000);
         watch.Observe([new(Shard, 42, true)], 3900);
-        watch.Observe([new(Shard, 43, false)], 4500);
+        watch.Observe([new(Shard, 1_800_000_000_000, false)], 4500);
 
         Assert.Equal((3, null, true), (watch.Elections, watch.Problem, watch.HasStarted));
     }

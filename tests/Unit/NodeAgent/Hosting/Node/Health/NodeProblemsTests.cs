@@ -1,5 +1,4 @@
 using ShardConsole.NodeAgent.Hosting.Node.Health;
-using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Startup;
 
@@ -7,21 +6,6 @@ namespace ShardConsole.Unit.NodeAgent.Hosting.Node.Health;
 
 public sealed class NodeProblemsTests
 {
-    [Theory]
-    [InlineData("0.0.0.0", "", true)]
-    [InlineData("::", "", true)]
-    [InlineData("192.0.2.1", "", true)]
-    [InlineData("0.0.0.0", "secret", false)]
-    [InlineData("127.0.0.2", "", false)]
-    [InlineData("::1", "", false)]
-    [InlineData("localhost", "", false)]
-    public void An_address_beyond_loopback_without_a_password_is_a_warning(string bind, string password, bool warns)
-    {
-        var problem = NodeProblems.OfPassword(new NodeOptions { Bind = bind, Password = password });
-
-        Assert.Equal((warns, false), (problem?.Title == "No client password", problem?.IsFault == true));
-    }
-
     [Theory]
     [InlineData(true, 5000, 10_000, "Disk full")]
     [InlineData(false, 400, 10_000, "Disk almost full")]
