@@ -93,7 +93,9 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
     public ServerConnection To(Server server) => (server.Now is { } now ? readers.GetValueOrDefault(now.Address)?.Connection : null)
         ?? throw new ServerException(ServerFault.Unreachable, server.Error);
 
-    public void Dispose()
+    public void Dispose() => CloseReaders();
+
+    private void CloseReaders()
     {
         foreach (var reader in readers.Values)
         {
@@ -112,7 +114,7 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
             return answers;
         }
 
-        Dispose();
+        CloseReaders();
         return await AskSeedsAsync(attempts - 1, cancellation);
     }
 

@@ -26,4 +26,17 @@ public sealed class SeedCheckTests
 
         Assert.Contains("does not speak the Redis protocol", (await check).Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_seed_that_never_answers_stops_the_start()
+    {
+        using var seed = new TcpListener(IPAddress.Loopback, 0);
+        seed.Start();
+        var access = new RedisAccess(new RedisOptions { Seeds = $"{seed.LocalEndpoint}" }, TimeSpan.FromSeconds(1), TimeProvider.System);
+        using var client = new ClusterClient(access, TimeProvider.System);
+
+        var error = await Assert.ThrowsAsync<StartupException>(() => client.CheckSeedsAsync([], "", default));
+
+        Assert.StartsWith($"{seed.LocalEndpoint}: ", error.Message, StringComparison.Ordinal);
+    }
 }
