@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: ["", long]
+        job: ["", long 1 2 3 4, long 5 6 7 8, long 9 10 11 12]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run installs Debian's packages, some of which Ubuntu lacks.

@@ -74,6 +74,7 @@ public sealed class ConsoleTests
         """;
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_newcomer_creates_the_administrator_sees_heat_approves_a_plan_and_watches_it_finish()
     {
         Chromium.SkipIfMissing();

@@ -11,6 +11,7 @@ namespace ShardConsole.EndToEnd;
 /// the installed program that SHARDCONSOLE_TEST_PROGRAM names.
 /// </summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class DemoSmokeTests : IAsyncDisposable
 {
     private const string Listening = "Console at ";

@@ -30,6 +30,7 @@ public sealed class KilledStartTests : IAsyncDisposable
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_start_that_is_killed_again_and_again_succeeds_in_the_end()
     {
         foreach (var file in (string[])["control-plane.db-wal", "local-cluster.json", "node.db"])
@@ -52,6 +53,7 @@ public sealed class KilledStartTests : IAsyncDisposable
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Nodes_that_outlive_the_control_plane_are_found_before_they_have_a_pid_file()
     {
         await StartAndAwaitHealthAsync();

@@ -5,6 +5,7 @@ namespace ShardConsole.EndToEnd;
 
 /// <summary>Members and integrity in a browser, over real nodes: what is asked for there happens, and the pages tell it without a reload.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class MemberPagesTests
 {
     private const float Guard = BrowserPatience.Milliseconds;

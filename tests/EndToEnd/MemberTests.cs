@@ -9,6 +9,7 @@ namespace ShardConsole.EndToEnd;
 /// again, its shards go with it, and it is stopped.
 /// </summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class MemberTests(ITestOutputHelper output)
 {
     [Fact]

@@ -59,6 +59,7 @@ public sealed class ReturningNodeTests
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_log_that_is_larger_than_the_heap_is_replayed()
     {
         await using var cluster = await TestCluster.StartAsync(1, shardsPerNode: 32);

@@ -7,6 +7,7 @@ namespace ShardConsole.EndToEnd;
 
 /// <summary>What only a browser shows: a plan's start on the fleet's curve, and tables that stay short in the page however long they are. Over a simulated fleet of many nodes.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class ScheduleAndTablesTests
 {
     private const int Nodes = 130;

@@ -7,7 +7,9 @@ public sealed class ExplorerTests
 {
     private static readonly DateTimeOffset Epoch = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(Given("SHARDCONSOLE_SOAK_FIRST", 1), Given("SHARDCONSOLE_SOAK_CASES", 8))];
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(Given("SHARDCONSOLE_SOAK_FIRST", 1), Given("SHARDCONSOLE_SOAK_CASES", 8))
+            .Select(seed => new TheoryDataRow<int>(seed)).Select(row => row.Data > 4 ? row.WithTrait("Job", "Long") : row)];
 
     [Fact]
     public Task Untagged_keys_on_our_nodes() => ExploreAsync(

@@ -24,7 +24,7 @@ public sealed class ClusterPlanTests
         Enumerable.Range(0, 20).Select(i => 100 * i).Concat([6000, 6100, 12000, 12100]).ToDictionary(slot => slot, _ => 1);
 
     [Theory]
-    [InlineData(Engine.Valkey, false, Traits = ["Tier", "Slow"])]
+    [InlineData(Engine.Valkey, false, Traits = ["Tier", "Slow", "Job", "Long"])]
     [InlineData(Engine.Redis8, true, Traits = ["Tier", "Slow"])]
     [InlineData(Engine.Valkey, true, Traits = ["Tier", "Soak"])]
     public async Task A_plan_evens_a_skewed_load_and_each_job_starts_once_even_if_the_control_plane_is_killed(Engine engine, bool kill)
@@ -57,6 +57,7 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_slot_that_is_hotter_than_a_primary_stays()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
@@ -77,6 +78,7 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_plan_for_Redis_7_waits_for_a_sample_is_advice_and_is_done_when_another_tool_has_moved_its_slots()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, Secured);
@@ -105,6 +107,7 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_new_primary_is_filled_and_an_old_one_emptied_by_load_and_a_revert_moves_slots_back()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
@@ -137,6 +140,7 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task The_fill_of_a_primary_without_a_replica_is_approved_only_after_the_override()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);

@@ -7,6 +7,7 @@ using ShardConsole.EndToEnd.Install;
 namespace ShardConsole.EndToEnd.FirstDay;
 
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class AlertmanagerTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-alertmanager-");

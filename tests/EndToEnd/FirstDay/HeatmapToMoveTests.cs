@@ -31,6 +31,7 @@ public sealed class HeatmapToMoveTests
         """;
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task On_our_nodes()
     {
         Chromium.SkipIfMissing();

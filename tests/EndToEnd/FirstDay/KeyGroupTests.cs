@@ -19,6 +19,7 @@ public sealed class KeyGroupTests
     private static readonly Dictionary<string, string> Quick = new Dictionary<string, string> { ["SHARDCONSOLE_Redis__PollMs"] = "1000" };
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task The_console_names_the_hot_tag_in_the_operators_terms_and_shows_a_hostile_name_as_text()
     {
         Chromium.SkipIfMissing();
@@ -73,6 +74,7 @@ public sealed class KeyGroupTests
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task Our_nodes_give_tags_and_prefixes_too()
     {
         await using var console = await ConsoleProcess.StartAsync(

@@ -12,6 +12,7 @@ namespace ShardConsole.EndToEnd.FirstDay;
 
 /// <summary>A user who only watches follows a message's link after the overload has ended and the control plane was killed.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class LastNightTests
 {
     private const int HotSlot = 200;

@@ -10,6 +10,7 @@ namespace ShardConsole.EndToEnd.FirstDay;
 
 /// <summary>One overloaded cluster that is only watched, on every page, on the command line and in the metrics.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class OneStoryTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-story-");

@@ -8,6 +8,7 @@ namespace ShardConsole.EndToEnd.FirstDay;
 
 /// <summary>From redis_exporter's series in a real Prometheus, behind TLS and a password, to a forecast and a capacity answer.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class PrometheusImportTests : IDisposable
 {
     private const string Password = "prometheus-secret", PasswordHash = "$2b$04$oA8T4Bq8CdQD0OC92.eGGOG7BNvxrvLgZTnEfjMMKDg2yhaIky7MC";
@@ -17,7 +18,6 @@ public sealed class PrometheusImportTests : IDisposable
     public void Dispose() => folder.Delete(recursive: true);
 
     [Fact]
-    [Trait("Job", "Long")]
     public async Task The_history_of_each_shard_gives_a_forecast_at_once()
     {
         RunningProgram.SkipWithout("promtool");

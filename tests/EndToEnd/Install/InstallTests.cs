@@ -43,7 +43,7 @@ public sealed partial class InstallTests(Installation installation)
 
     [Theory]
     [InlineData(InstallKind.Tool)]
-    [InlineData(InstallKind.Published)]
+    [InlineData(InstallKind.Published, Traits = ["Job", "Long"])]
     public async Task The_demo_generates_load_and_serves_the_console_with_its_assets(InstallKind kind)
     {
         using var program = installation.Start(kind, folder, ["--demo", .. AnyPorts]);
@@ -65,6 +65,7 @@ public sealed partial class InstallTests(Installation installation)
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task The_demo_on_Valkey_measures_three_primaries_and_stops_them()
     {
         File.CreateSymbolicLink(Path.Combine(folder, "valkey-server"), EnginePrograms.Require(Engine.Valkey));

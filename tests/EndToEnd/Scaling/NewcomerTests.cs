@@ -39,6 +39,7 @@ public sealed class NewcomerTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_server_with_another_password_is_not_followed_by_more()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, flags: ["--clock", "600"]);
@@ -54,6 +55,7 @@ public sealed class NewcomerTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Users_that_cannot_be_listed_are_named_in_the_plan()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, settings: ["user default on nopass ~* &* +@all -acl|list"]);
@@ -84,6 +86,7 @@ public sealed class NewcomerTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Members_that_announce_other_addresses_to_clients_are_joined_and_found()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);

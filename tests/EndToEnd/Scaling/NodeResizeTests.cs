@@ -3,6 +3,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd.Scaling;
 
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class NodeResizeTests
 {
     [Fact]

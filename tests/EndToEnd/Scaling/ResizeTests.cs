@@ -42,6 +42,7 @@ public sealed class ResizeTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_primary_that_would_become_a_replica_is_not_drained()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, settings: ["user default on nopass ~* &* +@all -config|set"]);

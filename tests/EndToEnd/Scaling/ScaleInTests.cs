@@ -42,6 +42,7 @@ public sealed class ScaleInTests
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_drained_server_redirects_a_client_that_was_idle()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey);

@@ -10,6 +10,7 @@ namespace ShardConsole.EndToEnd.Scaling;
 
 /// <summary>Against a real API server and controller manager. The tests play the kubelet.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class StatefulSetTests
 {
     private const string Target = $"{KubernetesRig.Space}/{KubernetesRig.Set}";
@@ -17,7 +18,6 @@ public sealed class StatefulSetTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Job", "Long")]
     public async Task A_pod_is_joined_at_its_present_address_and_one_that_never_starts_is_taken_back()
     {
         await using var server = new EngineServer(Engine.Valkey);

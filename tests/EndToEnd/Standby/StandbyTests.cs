@@ -10,6 +10,7 @@ public sealed class StandbyTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public Task On_Valkey_every_move_begins_once_through_a_pause_a_database_restart_and_a_kill() => RunAsync(ClusterKind.Valkey);
 
     [Fact]

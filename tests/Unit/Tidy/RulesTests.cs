@@ -18,6 +18,21 @@ public sealed partial class RulesTests
         Assert.Empty(names.Where(n => !sources.TryGetValue(n.Class, out var text) || !text.Contains($" {n.Test}(", StringComparison.Ordinal)).Select(n => $"{n.Class}.{n.Test}"));
     }
 
+    [Fact]
+    public void No_invariant_depends_on_a_long_test()
+    {
+        var sources = Repository.SourceFiles("tests").ToLookup(file => Path.GetFileName(file).Split('.')[0]);
+        var named = Named().Matches(File.ReadAllText(Path.Combine(Repository.Root, List)));
+
+        var amongLong = named.Where(name => sources[name.Groups[1].Value].Select(File.ReadAllText).Any(source =>
+            IsLong(source, $"class {name.Groups[1].Value}") || IsLong(source, $" {name.Groups[2].Value}(")));
+
+        Assert.Empty(amongLong.Select(name => name.Value));
+    }
+
+    private static bool IsLong(string source, string declaration) =>
+        Regex.IsMatch(source, $@"""Job"", ""Long"".*\n(\s*\[.*\n)*.*{Regex.Escape(declaration)}");
+
     [GeneratedRegex(@"`(\w+Tests)\.(\w+)`")]
     private static partial Regex Named();
 }

@@ -17,6 +17,7 @@ public sealed class IrregularHistoryTests
     [Theory]
     [InlineData(10, Traits = ["Tier", "Slow"])]
     [InlineData(21, Traits = ["Tier", "Slow"])]
+    [Trait("Job", "Long")]
     public async Task The_load_score_has_a_daily_peak_whatever_disturbed_its_history(int days)
     {
         var outcomes = await IrregularRun.RunAsync(
@@ -31,6 +32,7 @@ public sealed class IrregularHistoryTests
     [InlineData(8, 7)]
     [InlineData(15, 7)]
     [InlineData(15, 1)]
+    [Trait("Job", "Long")]
     public async Task An_outage_with_retries_changes_no_capacity_advice(int days, int daysAgo)
     {
         var clean = await ReportAsync(days, Evening);
@@ -48,6 +50,7 @@ public sealed class IrregularHistoryTests
     [InlineData(2, 2)]
     [InlineData(3, 4)]
     [InlineData(4, 99)]
+    [Trait("Job", "Long")]
     public async Task The_days_ahead_agree_with_the_next_hours_on_a_level_that_has_lasted(int seed, double daysAgo)
     {
         var random = new Random(seed);

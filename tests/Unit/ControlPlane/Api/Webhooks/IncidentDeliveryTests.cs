@@ -43,7 +43,9 @@ public sealed class IncidentDeliveryTests : IDisposable
 
     private DateTimeOffset Now => world.Real.GetUtcNow();
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 6)];
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, 6).Select(seed => new TheoryDataRow<int>(seed))
+            .Select(row => row.Data > 2 ? row.WithTrait("Job", "Long") : row)];
 
     public void Dispose()
     {

@@ -44,6 +44,7 @@ public sealed class WhatIfDeskTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_replay_compares_its_policies_on_the_same_history()
     {
         var run = await DoneAsync(new WhatIfChange { Days = 1, Foresight = true, Traffic = 0.5 });

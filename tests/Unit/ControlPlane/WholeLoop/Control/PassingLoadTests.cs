@@ -4,6 +4,7 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop.Control;
 
 /// <summary>Three equal primaries at about half of their CPU.</summary>
 [Trait("Tier", "Slow")]
+[Trait("Job", "Long")]
 public sealed class PassingLoadTests
 {
     [Theory]

@@ -17,13 +17,9 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
             new() { Nodes = 8, Quiet = 0.17, Height = 4.63, Minutes = 29, Told = 1.43, LateMinutes = -18, WrongTenants = true },
     };
 
-    public static TheoryData<string> Names => [.. Fixed.Keys.Except(["twice too high"])];
+    public static TheoryData<string> Names => [.. Fixed.Keys];
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 3)];
-
-    [Fact]
-    [Trait("Tier", "Slow")]
-    public Task A_forecast_that_is_twice_too_high_holds() => A_case_that_failed_once_holds("twice too high");
 
     [Theory]
     [Trait("Tier", "Slow")]
