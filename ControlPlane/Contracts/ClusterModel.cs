@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -75,6 +76,9 @@ internal sealed record ClusterSummary(
 
     /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
+
+    /// <summary>How unevenly the servers use their CPU and memory now.</summary>
+    public Skew Skew { get; init; } = Skew.Unknown;
 
     /// <summary>Why the history's split among slots is only estimated; null if it is not.</summary>
     public string? HistoryEstimated { get; init; }

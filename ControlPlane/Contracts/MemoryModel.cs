@@ -82,4 +82,6 @@ internal sealed record MemoryExplanation(
 {
     /// <summary>When the present growth reaches the first limit; null without growth, or if it is too young to tell.</summary>
     public DateTimeOffset? FullAt { get; init; }
+
+    internal long UsedWithoutCopies => UsedBytes - Causes.Where(cause => cause.Kind == MemoryKind.Copies).Sum(cause => cause.Bytes);
 }

@@ -55,7 +55,7 @@ internal sealed record MoveRequest
 /// <param name="Nodes">The predicted CPU peaks of the nodes that lead the sources and the target.</param>
 internal sealed record MoveProposal(
     string? Id, string Detail, ShardId To, string Node, IReadOnlyList<int> Segments, string Slots, string OtherSlots, long Bytes,
-    IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<string> Warnings)
+    IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<string> Warnings) : IProposal
 {
     /// <summary>The longest time for which a Valkey or Redis source is expected to stall, in ms; null if unknown.</summary>
     public double? ExpectedStallMs { get; init; }

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
+
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>Values of a plan's kind. Persisted with the plan: never rename one.</summary>
@@ -11,6 +13,9 @@ internal static class PlanKinds
 
     /// <summary>An operator chose the segments and their target.</summary>
     public const string Manual = "manual";
+
+    /// <summary>An operator asked to even out CPU or memory.</summary>
+    public const string Balance = BalancePlanner.Kind;
 
     /// <summary>Purpose of a membership plan that reverts another plan.</summary>
     public const string Revert = "revert";

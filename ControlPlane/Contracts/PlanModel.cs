@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -106,7 +107,7 @@ internal sealed record PlanSummary(
     /// <summary>The plan that this one edits, recomputes or reverts.</summary>
     public string? MadeFrom { get; init; }
 
-    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "manual", an operator's own move; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
+    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "manual", an operator's own move; "balance", evens out CPU and memory; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
     /// <summary>"Too small: …" if an overload remained at planning time because of the cluster's size; otherwise null.</summary>
@@ -161,7 +162,7 @@ internal sealed record PlanSummary(
     public IReadOnlyList<PlanHotSpot> HotSpots { get; init; } = [];
 
     /// <summary>Imbalance and time over the limits were predicted for it.</summary>
-    internal bool HasPrediction => IsForLoad || Kind == PlanKinds.Manual
+    internal bool HasPrediction => IsForLoad || Kind is PlanKinds.Manual or PlanKinds.Balance
         || (Reverts is not null && (HotSpots.Count > 0 || double.IsFinite(BalanceBefore)));
 
     /// <summary>Moves, leader transfers and replica replacements.</summary>
@@ -171,7 +172,8 @@ internal sealed record PlanSummary(
     internal bool IsForRisk => Findings is [{ Kind: FindingKind.Risk }, ..];
 
     /// <summary>It promises to bring down what is predicted.</summary>
-    internal bool IsForLoad => Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Resize or SteeringPlanner.Kind);
+    internal bool IsForLoad =>
+        Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Balance or PlanKinds.Resize or SteeringPlanner.Kind);
 
     /// <summary>What it is for is still to come, and can be held against what would be without it.</summary>
     internal bool IsAhead => IsForLoad && State is (PlanState.Proposed or PlanState.Approved or PlanState.Scheduled);
@@ -235,6 +237,9 @@ internal sealed record PlanDetail(
 
     /// <summary>On a Valkey or Redis Cluster, the address of each shard's primary by the shard's name; otherwise null.</summary>
     public IReadOnlyDictionary<string, string>? Primaries { get; init; }
+
+    /// <summary>Set in a plan of kind "balance".</summary>
+    public Balance? Balance { get; init; }
 
     /// <summary>The full caches among its targets.</summary>
     public IReadOnlyList<PlanEviction> Evictions { get; init; } = [];

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -135,6 +136,12 @@ internal interface IPlanBench
 
     /// <summary>Checks a manual move and predicts its effect. It stores nothing.</summary>
     Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation);
+
+    /// <summary>Proposes a plan that evens out the resources, if they are uneven.</summary>
+    Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation);
+
+    /// <summary>The same, but it stores nothing.</summary>
+    Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation);
 
     /// <summary>Approves the plan for a moment that the cluster's windows or the forecast give. "conflict" where there is no such moment.</summary>
     Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation);

@@ -38,6 +38,7 @@ internal static class PlanEndpoints
         change.MapPost("", MakeAsync).WithName("MakePlan").WithSummary("Run the planner now; returns the id of the plan, or of the entry that explains why none is needed")
             .WithDescription(AsyncAnswer.Words).Produces<Outcome>(StatusCodes.Status201Created).Produces<OperationView>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(503);
         MoveEndpoints.Map(change);
+        RebalanceEndpoints.Map(change);
         PlanPinEndpoints.Map(change);
         Decision(change.MapPost("/{id}/approve", ApproveAsync), "ApprovePlan", "Approve a proposed or scheduled plan to start now or at startAt");
         Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approve a plan to start later, or change its start");

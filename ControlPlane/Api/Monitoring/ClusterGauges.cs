@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Api.Monitoring;
@@ -20,6 +21,9 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         gauges.Add("shardconsole_cluster_shards_unavailable", "Shards whose keys cannot be written.", cluster.ShardsUnavailable);
         gauges.Add("shardconsole_cluster_shards_under_replicated", "Shards that serve but lack a replica.", cluster.ShardsUnderReplicated);
         gauges.Add("shardconsole_cluster_alerts", "Alerts that the console shows.", cluster.Alerts.Count);
+        gauges.Add(
+            "shardconsole_cluster_skew_ratio", "The largest distance of a server's utilisation from the mean, as a ratio of the mean.",
+            "resource", Enum.GetValues<BalancedResource>().Select(one => (Show.Word(one), cluster.Skew.Of(one) ?? double.NaN)));
         gauges.Add(
             "shardconsole_cluster_time_to_memory_full_seconds", "Time until a node's memory is predicted to be full.", "node",
             nodes.Select(node => (node.Name, RealSeconds(node.Dimensions.Min(use => use.FullAt) - cluster.Now))));

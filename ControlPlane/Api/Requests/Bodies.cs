@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
 
@@ -16,6 +17,10 @@ internal sealed record MakePlanBody(IReadOnlyList<int>? Segments, bool? Together
 internal sealed record MoveBody(
     IReadOnlyList<int>? Segments, IReadOnlyList<int>? Slots, IReadOnlyList<string>? Keys, IReadOnlyList<string>? Tags, string? To,
     bool? Pin, string? Reason) : IBody;
+
+/// <summary>A request to even out the cluster.</summary>
+/// <param name="By">The resources to even out. Default: both.</param>
+internal sealed record RebalanceBody(IReadOnlyList<BalancedResource>? By) : IBody;
 
 /// <summary>Approves a plan.</summary>
 /// <param name="StartAt">Start time, in model time and in the future. Default: now.</param>

@@ -46,7 +46,8 @@ internal static class AccessTable
             "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /replicas/{id}/cancel", "POST /integrity/comparisons", "POST /patterns/monitor",
             "POST /incidents/{id}/acknowledge", "POST /silences", "DELETE /silences/{id}",
             "POST /plans/{id}/pin", "POST /plans/{id}/unpin",
-            "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge", "POST /plans/move", "POST /plans/move/preview"),
+            "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge", "POST /plans/move", "POST /plans/move/preview",
+            "POST /plans/rebalance", "POST /plans/rebalance/preview"),
         .. Of(
             Roles.Administrator, "PUT /policies/{name}", "DELETE /policies/{name}", "PUT /settings", "POST /settings/versions/{version}/undo", "GET /tokens", "POST /tokens", "DELETE /tokens/{id}",
             "POST /integrity/orphans/{id}/drop", "GET /sessions", "DELETE /sessions/{id}", "GET /users", "POST /users", "PATCH /users/{id}", "DELETE /users/{id}", "POST /users/{id}/password-reset",

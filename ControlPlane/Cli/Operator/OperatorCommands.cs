@@ -18,6 +18,7 @@ internal static class OperatorCommands
         IncidentCommands.Silences(host),
         CapacityCommand.Create(host),
         PlanCommands.Create(host),
+        RebalanceCommand.Create(host),
         MoveCommand.Create(host),
         MigrationCommands.Create(host),
         DrainCommand.Create(host),

@@ -56,6 +56,11 @@ internal static class PlanViews
             ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
             ("Promise", plan.Promise is null ? null : PromiseText.Of(plan.Promise)),
         ]);
+        if (detail.Balance is { } balance)
+        {
+            RebalanceCommand.PrintServers(print, balance);
+        }
+
         if (plan.Promise is { Nodes: [_, ..] nodes })
         {
             print.Table(

@@ -39,6 +39,7 @@ internal static class StatusCommand
             ("Shards unavailable", cluster.ShardsUnavailable),
             ("Shards under-replicated", cluster.ShardsUnderReplicated),
             ("Client p99", double.IsFinite(cluster.ClientP99Ms) ? $"{Show.Number(cluster.ClientP99Ms)} ms" : null),
+            ("Skew", BalanceText.Of(cluster.Skew)),
             ("Rebalancing", cluster.Halted ? new Cell($"paused by {cluster.HaltedBy}", Color.Yellow)
                 : cluster.AdviceOnly is { } why ? $"advice only. {why}" : "enabled"),
             ("Migrations", $"{cluster.MovesRunning} running, {cluster.MovesWaiting} queued"),

@@ -5,7 +5,7 @@ namespace ShardConsole.ControlPlane.Core.Planning;
 /// <summary>The planner. Durations are model time unless stated otherwise.</summary>
 internal sealed record PlanningOptions
 {
-    /// <summary>Maximum moves per plan.</summary>
+    /// <summary>Maximum moves of a plan for an overload.</summary>
     [Range(1, 1024)]
     public int MaxMoves { get; init; } = 32;
 

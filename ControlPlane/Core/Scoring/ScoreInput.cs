@@ -34,6 +34,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>It is a cache that evicts at its memory limit, so being full is no overload.</summary>
     public bool Evicts { get; init; }
 
+    /// <summary>The memory of one of our nodes' own data. Its resident memory does not fall when data leave. Null for other servers.</summary>
+    public long? DataBytes { get; init; }
+
     /// <summary>The bytes that one plan may make it evict; 0 if the operator has not allowed that.</summary>
     public long MayEvictBytes { get; init; }
 

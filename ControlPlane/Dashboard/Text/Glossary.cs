@@ -29,6 +29,10 @@ public static class Glossary
     public static readonly GlossaryEntry ComfortZone =
         new("comfort zone", "The share of its CPU, memory, disk I/O and network capacity that a node should stay below.");
 
+    /// <summary>What a rebalance lowers.</summary>
+    public static readonly GlossaryEntry Skew =
+        new("skew", "How far the CPU or memory utilisation of any server is above or below the mean, as a share of the mean.");
+
     /// <summary>The copy phase of a migration.</summary>
     public static readonly GlossaryEntry Shadowing =
         new("shadowing", "The target copies the segment and receives every new write, while the source still serves it.",

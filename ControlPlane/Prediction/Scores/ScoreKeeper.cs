@@ -1,7 +1,9 @@
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -31,6 +33,7 @@ internal sealed class ScoreKeeper(
     private volatile MeasuredLoad recent = new([], []);
     private volatile IReadOnlyList<IReadOnlyList<SizeSample>> sizes = [];
     private volatile ResourcePrices? prices;
+    private volatile Skew skew = Skew.Unknown;
     private DateTimeOffset recentUntil;
     private DateTimeOffset? seen;
     private double achievedMinutes;
@@ -56,6 +59,9 @@ internal sealed class ScoreKeeper(
 
     /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
     public ResourcePrices? Prices => prices;
+
+    /// <summary>The skew in the newest scores.</summary>
+    public Skew Skew => skew;
 
     /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
     public event Action? Refreshed;
@@ -88,6 +94,8 @@ internal sealed class ScoreKeeper(
         await ReadRecentAsync(cancellation);
         sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         newest = InputOf(map) is { } measured ? Score(WithObservedPrices(measured), settings.Now.Scoring) : null;
+        var leftOut = FairShares.LeftOut(fleet.State.Draining, ConstraintRules.For(settings.Now.Values.Constraints, fleet.State));
+        skew = newest is { } scored ? FairShares.SkewOf(scored, leftOut) : Skew.Unknown;
         afterPlan = await newestOpenPlan(cancellation) is var (plan, eta) && newest is { } now ? Under(now.Likely(), plan, eta) : null;
         Refreshed?.Invoke();
     }
@@ -206,6 +214,7 @@ internal sealed class ScoreKeeper(
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
+            DataBytes = n.Account is { LeadsAndFollows: true, Memory: { } memory } ? memory.UsedWithoutCopies : null,
             MayEvictBytes = n.MayEvictBytes,
             Resident = n.Account?.Resident,
             Split = n.Account?.Split ?? LoadSplit.Counters,

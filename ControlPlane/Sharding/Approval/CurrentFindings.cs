@@ -91,7 +91,7 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
 
     // A plan from before the first forecast keeps its kind when its reason becomes a prediction.
     private static bool IsForLoadToCome(StoredPlan plan) =>
-        plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual
+        plan.Plan.Kind is Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual or PlanKinds.Balance
         || plan.IsPrecaution
         || plan is { Plan.Kind: Planner.Reactive, Findings.Causes: [{ Basis: FindingBasis.Forecast }, ..] };
 }

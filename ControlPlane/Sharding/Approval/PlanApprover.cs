@@ -102,7 +102,7 @@ internal sealed class PlanApprover(
     // The planner suggests a start for its own plans. A manual plan has none, nor has one for the past.
     private async Task<DateTimeOffset?> LowestLoadAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
     {
-        if (!plan.IsManual && !plan.IsForPast)
+        if (!plan.IsChosenByOperator && !plan.IsForPast)
         {
             return plan.Findings.SuggestedStart ?? now;
         }

@@ -73,6 +73,7 @@ internal sealed class PlanCheck(
             .. board is not null && plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual)
                 ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
+            .. board is not null && plan.IsBalance && begun.Count == 0 ? Overloads(plan, board.Likely(), underWay) : [],
             .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
         if (plan.IsManual && failures.Count == 0 && await inputs.ManualFactsAsync(plan.Id, terms.Current, cancellation) is { } facts
@@ -86,7 +87,8 @@ internal sealed class PlanCheck(
 
     /// <summary>Whether a manual plan has to wait, as after a restart, because it is unknown if its data fits on the target.</summary>
     public bool AwaitsMeasurement(StoredPlan plan) =>
-        plan is { IsManual: true, State: PlanState.Proposed or PlanState.Approved or PlanState.Scheduled } && !inputs.IsMeasured(plan.Plan);
+        plan is { IsChosenByOperator: true, State: PlanState.Proposed or PlanState.Approved or PlanState.Scheduled }
+        && !inputs.IsMeasured(plan.Plan);
 
     /// <summary>A node of a plan that has not reported since the start, and would count as idle; null if there is none.</summary>
     public Member? UnreportedNode(StoredPlan plan) =>
@@ -143,10 +145,17 @@ internal sealed class PlanCheck(
         return StandingPlan.IsUseful(Valuation.Of(plan.Plan, input.For(plan.Findings.Basis ?? PlanBasis.Forecast), settings.Now.Planning));
     }
 
+    // The load may have changed since the plan was made.
+    private IEnumerable<string> Overloads(StoredPlan plan, ScoreBoard board, IReadOnlyList<MoveUnderWay> underWay) =>
+        from node in PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, null).Nodes.Zip(board.Members)
+        where node.First.After > Math.Max(board.ComfortZone, node.First.Before ?? 0) + PlanLimits.Margin
+        select $"it would now take {node.Second.Member.Name} to {Show.Percent(node.First.After ?? 0)} of its CPU";
+
     private static bool IsScaleIn(StoredPlan plan) => plan.Findings is { PartOf: not null, Basis.IsDrain: true };
 
     private static bool IsJudgedByLoad(StoredPlan plan) =>
-        plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Resize or SteeringPlanner.Kind) || IsScaleIn(plan);
+        plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Balance or PlanKinds.Resize or SteeringPlanner.Kind)
+        || IsScaleIn(plan);
 
     private static Member? UnreportedNode(StoredPlan plan, ScoreBoard board) => board.Members
         .Where(node => node is { Alive: true, TakesLoad: true, Use: null }).Select(node => node.Member)

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
@@ -14,6 +15,7 @@ internal sealed class PlanDesk(
     CurrentFindings current, TermsSource terms) : IPlanDesk, IPlanBench
 {
     private readonly ManualPlans manual = new(fleet, inputs, plans, settings, terms);
+    private readonly BalancePlans balancing = new(fleet, inputs, plans, settings);
     private readonly PlanApprover approver = new(plans, inputs, check, current, settings, fleet, clock);
 
     /// <inheritdoc/>
@@ -50,6 +52,14 @@ internal sealed class PlanDesk(
     /// <inheritdoc/>
     public Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation) =>
         manual.MakeAsync(request, null, cancellation);
+
+    /// <inheritdoc/>
+    public Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation) =>
+        balancing.MakeAsync(resources, by, cancellation);
+
+    /// <inheritdoc/>
+    public Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation) =>
+        balancing.MakeAsync(resources, null, cancellation);
 
     /// <inheritdoc/>
     public Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
@@ -114,6 +124,7 @@ internal sealed class PlanDesk(
         return await (plan.Plan.Kind switch
         {
             PlanKinds.Manual => manual.EditAsync(plan, moves, why, by, cancellation),
+            PlanKinds.Balance => balancing.EditAsync(plan, moves, transfers, by, cancellation),
             PlanKinds.Membership => membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation),
             _ => maker.MakeFromAsync(by, plan, moves, transfers, why.TrimEnd('.') + ".", cancellation),
         });
@@ -126,6 +137,11 @@ internal sealed class PlanDesk(
         if (plan is { IsManual: true })
         {
             return await manual.RefreshAsync(plan, by, cancellation);
+        }
+
+        if (plan is { IsBalance: true })
+        {
+            return await balancing.RefreshAsync(plan, by, cancellation);
         }
 
         return plan is null ? refusal!

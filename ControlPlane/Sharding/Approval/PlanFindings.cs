@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Planning.Replacement;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -72,6 +73,9 @@ internal sealed record PlanFindings(
 
     /// <summary>What the operator asked for; set exactly in manual plans.</summary>
     public MoveSelection? Manual { get; init; }
+
+    /// <summary>Set exactly in plans of the kind "balance".</summary>
+    public Balance? Balance { get; init; }
 
     /// <summary>What it moves is still to be pinned.</summary>
     public bool IsPinPending { get; init; }

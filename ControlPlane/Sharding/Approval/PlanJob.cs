@@ -92,7 +92,7 @@ internal sealed partial class PlanJob(
 
         foreach (var plan in await plans.InAsync([PlanState.Proposed], stopping))
         {
-            if (plan.IsManual && ranAt - plan.Log[^1].At > ManualProposalLasts)
+            if (plan.IsChosenByOperator && ranAt - plan.Log[^1].At > ManualProposalLasts)
             {
                 await plans.ChangeAsync(plan, PlanState.Expired, ranAt.Value, By, "was not approved within a week", null, stopping);
             }
@@ -104,7 +104,7 @@ internal sealed partial class PlanJob(
         }
 
         // A manual plan is checked when it is approved. The planner could not replace one that a node's restart had made stale.
-        foreach (var waiting in (await plans.InAsync([PlanState.Proposed], stopping)).Where(plan => !plan.IsManual))
+        foreach (var waiting in (await plans.InAsync([PlanState.Proposed], stopping)).Where(plan => !plan.IsChosenByOperator))
         {
             if (await WhyStaleAsync(waiting, stopping) is { Count: > 0 } failures)
             {

@@ -90,6 +90,7 @@ internal static class PlanViews
         return new PlanDetail(Summary(plan, fleet, settings, now), plan.Plan, plan.Etag, [.. moves], [.. Nodes(plan.Findings.Nodes, fleet)], plan.Findings.Refused, plan.Log)
         {
             Clients = plan.Findings.Clients,
+            Balance = plan.Findings.Balance,
             Transfers = [.. plan.Plan.Transfers.Select(t => (Transfer: t, Row: plan.Moves.FirstOrDefault(m => m.Number == t.Number)))
                 .Select(t => new PlanTransfer(t.Transfer, NameOf(t.Transfer.From), NameOf(t.Transfer.To), t.Row?.StartedAt is not null, t.Row?.Outcome) { BeginsAt = t.Row?.StartedAt ?? plan.DueOf(t.Transfer.StartAt) })],
             Replacements = [.. plan.Plan.Replacements.Select(r => (Replacement: r, Row: plan.Moves.FirstOrDefault(m => m.Number == r.Number)))

@@ -23,6 +23,9 @@ internal sealed class PlanningInputs(
     ApprovalOptions options, ModelClock clock, IScalingStatus scaling, EpisodeStore episodes, CurrentFindings current,
     PastLoadCache history)
 {
+    /// <summary>Whether the size of every segment was reported since the start.</summary>
+    public bool HasAllSizes => intake.Live?.Now(LoadMetric.DataBytes).Take(fleet.State.Map.SegmentCount).Any(float.IsNaN) == false;
+
     /// <summary>Adds what the engine would refuse, so that no plan of any kind offers it.</summary>
     public static PlanningInput WithEngineChecks(PlanningInput input, IFleet fleet)
     {
@@ -193,7 +196,7 @@ internal sealed class PlanningInputs(
     // A manual plan may be weeks away. If it counted as done, it would hide the overloads before its start from the planner.
     private bool IsDistant(StoredPlan plan)
     {
-        if (plan is not { IsManual: true, State: PlanState.Scheduled } || scores.Newest is not { } board)
+        if (plan is not { IsChosenByOperator: true, State: PlanState.Scheduled } || scores.Newest is not { } board)
         {
             return false;
         }

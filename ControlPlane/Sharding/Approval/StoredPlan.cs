@@ -42,6 +42,11 @@ internal sealed record StoredPlan(
 
     public bool IsManual => Plan.Kind == PlanKinds.Manual;
 
+    public bool IsBalance => Plan.Kind == PlanKinds.Balance;
+
+    /// <summary>It answers no overload, so it has no start of its own, and no planner would replace it.</summary>
+    public bool IsChosenByOperator => IsManual || IsBalance;
+
     /// <summary>Its history without the rollout's entries. A hold repeats the plan's state, but decides nothing.</summary>
     public IEnumerable<PlanLogEntry> Decisions => Log.Where(entry => entry.By != RolloutActor);
 

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -80,6 +81,7 @@ internal sealed class ClusterQueries(
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
             Alerts = [.. state.Alerts, .. monitor.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
             OpenIncidents = [.. incidents.Select(incident => incident.Title)],
+            Skew = health.IsTotalOutage ? Skew.Unknown : scores.Skew,
             HasPeers = options.Peers.Length > 0,
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };

@@ -22,7 +22,7 @@ internal sealed partial class RolloutDriver
 
         // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
         // A manual plan waits before its start too, since no planner would replace it.
-        if ((plan.State == PlanState.Running || plan.IsManual)
+        if ((plan.State == PlanState.Running || plan.IsChosenByOperator)
             && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
         {
             return new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down");

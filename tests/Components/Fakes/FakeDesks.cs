@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Episodes;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.Shared.Cluster;
@@ -83,6 +84,17 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
     {
         Asked.Add($"move {string.Join(',', request.Segments)} to {request.To}, pin {request.Pin}, by {by}: {request.Reason}");
         return Task.FromResult(Moving(request));
+    }
+
+    public Func<IReadOnlyList<BalancedResource>, BalanceResponse> Balancing { get; set; } = _ => new(new Outcome("unavailable", "Not measured."));
+
+    public Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation) =>
+        Task.FromResult(Balancing(resources));
+
+    public Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation)
+    {
+        Asked.Add($"rebalance {string.Join(',', resources)} by {by}");
+        return Task.FromResult(Balancing(resources));
     }
 
     public Task<Outcome> RejectAsync(string id, string? etag, string by, string reason, CancellationToken cancellation) => Ask($"reject {id[..4]} {etag} by {by}: {reason}", id);

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -33,9 +34,9 @@ internal static class PlanVerifier
     {
         var found = new List<string>();
         CheckMoves(input.For(basis), plan, options, basis.IsDrain, found);
-        if (!basis.IsDrain)
+        if (!basis.IsDrain && plan.Kind != BalancePlanner.Kind)
         {
-            // A drain rests on no shard's peak.
+            // The others rest on no shard's peak.
             CheckHash(plan, found);
         }
 
@@ -73,7 +74,9 @@ internal static class PlanVerifier
         CheckTransfers(input, plan, alive, options, found);
 
         // A drain has to move everything, also to fewer zones, and starts at once.
-        if (plan.ActionCount == 0 || (!isDrain && (plan.ActionCount > options.MaxMoves || plan.Moves.Sum(m => m.Bytes) > options.MaxBytes)))
+        var isBalance = plan.Kind == BalancePlanner.Kind;
+        var maxMoves = isBalance ? int.MaxValue : options.MaxMoves;
+        if (plan.ActionCount == 0 || (!isDrain && (plan.ActionCount > maxMoves || plan.Moves.Sum(m => m.Bytes) > options.MaxBytes)))
         {
             found.Add($"{plan.Moves.Length} moves of {plan.Moves.Sum(m => m.Bytes)} bytes are outside the limits");
         }
@@ -103,7 +106,7 @@ internal static class PlanVerifier
             Require(move.To != move.From && map.Find(move.To) is not null, "the target is not another shard of the map");
             Require(move.Bytes == input.SegmentBytes[move.Segment.Value], "wrong size");
             Require(!string.IsNullOrWhiteSpace(move.Reason), "no reason");
-            Require(move.StartAt is null == (input.Scores.Reactive is not null || isDrain), "only forecast-based moves have a start time");
+            Require(move.StartAt is null == (input.Scores.Reactive is not null || isDrain || isBalance), "only forecast-based moves have a start time");
             Require(move.StartAt is null || (move.StartAt >= input.Now && (i == 0 || move.StartAt >= plan.Moves[i - 1].StartAt)), "it starts in the past or before the previous move");
             Require(move.StartAt is null || move.StartAt == input.Now || !input.Frozen.Any(f => f.Start <= move.StartAt && move.StartAt < f.End), "it starts in a freeze window");
             Require(!input.Pinned.Contains(move.Segment), "pinned");

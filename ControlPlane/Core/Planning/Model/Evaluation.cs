@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// The load of every shard and node in every step, under one placement. Immutable: <c>With</c> returns
 /// another evaluation, which shares all sums that the changes do not touch. Not safe for concurrent use, since it caches.
 /// </summary>
-internal sealed class Evaluation
+internal sealed class Evaluation : IPlacement
 {
     private readonly int[] owners;
     private readonly int[] leaders;

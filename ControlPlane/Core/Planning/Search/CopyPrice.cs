@@ -45,7 +45,7 @@ internal sealed class CopyPrice
         perByte = Math.Min(1 / options.CopyBytesPerSecond, MostPerAverageSegment / Math.Max(1, segmentBytes.DefaultIfEmpty().Average()));
     }
 
-    public double Of(Evaluation placement, ReadOnlySpan<Change> changes)
+    public double Of(IPlacement placement, ReadOnlySpan<Change> changes)
     {
         var moves = changes is [{ IsTransfer: false }] ? changes : Array.FindAll(changes.ToArray(), change => !change.IsTransfer);
 
@@ -56,7 +56,7 @@ internal sealed class CopyPrice
     }
 
     /// <summary>The cost of moves as bytes: the copies, and the co-accesses that they split less those that they join.</summary>
-    public double Bytes(Evaluation placement, ReadOnlySpan<Change> moves)
+    public double Bytes(IPlacement placement, ReadOnlySpan<Change> moves)
     {
         double bytes = 0;
         foreach (var move in moves)
@@ -76,7 +76,7 @@ internal sealed class CopyPrice
     }
 
     /// <summary>The round trip between two shards' leaders, in microseconds; by zone if it was not measured.</summary>
-    public int RoundTripMicros(Evaluation placement, int from, int to)
+    public int RoundTripMicros(IPlacement placement, int from, int to)
     {
         var (source, target) = (placement.LeaderOf(from), placement.LeaderOf(to));
         if (source == target || source < 0 || target < 0)
@@ -90,7 +90,7 @@ internal sealed class CopyPrice
             : one.Zone == other.Zone ? 500 : 2000;
     }
 
-    private static int OwnerAfter(Evaluation placement, ReadOnlySpan<Change> moves, int segment)
+    private static int OwnerAfter(IPlacement placement, ReadOnlySpan<Change> moves, int segment)
     {
         foreach (var move in moves)
         {

@@ -19,7 +19,7 @@ internal sealed class PlacementRules
     private readonly string?[] closedTargets;
     private readonly int[] zones;
     private readonly Dictionary<(int From, int To), string?> engineRefusals = [];
-    private (Evaluation? Placement, long[] Bytes) incoming = (null, []);
+    private (IReadOnlyList<Change>? Changes, long[] Bytes) incoming = (null, []);
 
     public PlacementRules(ClusterModel model, PlanningOptions options)
     {
@@ -48,7 +48,7 @@ internal sealed class PlacementRules
     public string? WhyStays(int segment) => UnitOf(segment).Select(WhyStaysAlone).FirstOrDefault(reason => reason is not null);
 
     /// <summary>Why moves of segments that may move cannot be added to a placement.</summary>
-    public string? WhyNot(Evaluation placement, ReadOnlySpan<Change> moves)
+    public string? WhyNot(IPlacement placement, ReadOnlySpan<Change> moves)
     {
         foreach (var move in moves)
         {
@@ -67,7 +67,7 @@ internal sealed class PlacementRules
         closedTargets[shard] is not null && WhyClosed(shard) is null && input.Scores.Nodes[model.Leaders[shard]].DiskHeadroom < 0;
 
     /// <summary>Why a follower cannot take over a shard's leadership.</summary>
-    public string? WhyNotLead(Evaluation placement, int shard, int node)
+    public string? WhyNotLead(IPlacement placement, int shard, int node)
     {
         var (info, member) = (model.Map.Shards[shard], model.Members[node].Member);
         if (TransferRules.WhyNot(input, constraints, info, placement.LeaderOf(shard), node) is { } reason)
@@ -85,7 +85,7 @@ internal sealed class PlacementRules
     }
 
     /// <summary>Why a constraint keeps a segment from the others that would be in its target.</summary>
-    public string? WhyApart(Evaluation placement, Change move, ReadOnlySpan<Change> moves)
+    public string? WhyApart(IPlacement placement, Change move, ReadOnlySpan<Change> moves)
     {
         var id = new SegmentId((ushort)move.Item);
         if (input.Constraints.Count == 0 || !constraints.IsApart(id))
@@ -202,7 +202,7 @@ internal sealed class PlacementRules
     }
 
     // A Valkey or Redis primary that loses its last slot becomes a replica.
-    private string? WhyLast(Evaluation placement, int shard, ReadOnlySpan<Change> moves)
+    private string? WhyLast(IPlacement placement, int shard, ReadOnlySpan<Change> moves)
     {
         var left = placement.SegmentsOf(shard).Length;
         foreach (var move in moves)
@@ -216,7 +216,7 @@ internal sealed class PlacementRules
     }
 
     // What leaves a node frees nothing, because it may leave after the new data has arrived.
-    private string? WhyNoMemory(Evaluation placement, int shard, ReadOnlySpan<Change> moves)
+    private string? WhyNoMemory(IPlacement placement, int shard, ReadOnlySpan<Change> moves)
     {
         foreach (var node in model.Holders[shard])
         {
@@ -252,11 +252,11 @@ internal sealed class PlacementRules
     private bool Copies(int node, Change move) =>
         model.Holders[move.To].Contains(node) && !(ChangesMembers && move.From >= 0 && model.Holders[move.From].Contains(node));
 
-    private long[] Incoming(Evaluation placement)
+    private long[] Incoming(IPlacement placement)
     {
-        if (incoming.Placement != placement)
+        if (!ReferenceEquals(incoming.Changes, placement.Changes))
         {
-            incoming = (placement, new long[model.Members.Count]);
+            incoming = (placement.Changes, new long[model.Members.Count]);
             var running = input.UnderWay.Where(move => !move.HasArrived && move.Segment.Value < input.SegmentBytes.Count)
                 .DistinctBy(move => move.Segment)
                 .Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)));

@@ -319,7 +319,7 @@ public sealed partial class PlanPage
     private async Task ScheduleAsync(PlanTiming timing)
     {
         var s = plan!.Summary;
-        var bound = s.Kind == PlanKinds.Manual ? ", at least an hour from now" : " before the overload";
+        var bound = s.Kind is PlanKinds.Manual or PlanKinds.Balance ? ", at least an hour from now" : " before the overload";
         var word = timing == PlanTiming.Window ? "next maintenance window" : "time of lowest load";
         var (eta, refusal) = await Bench.PreviewStartAsync(s.Id, timing, null, Gone);
         if (eta is null)

@@ -5,7 +5,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
-/// <summary>Which waiting plans a new result ends. Load, membership, resize and manual plans each replace only their own kind.</summary>
+/// <summary>Which waiting plans a new result ends. Load, membership, resize, manual and balance plans each replace only their own kind.</summary>
 internal static class PlanSuccession
 {
     /// <param name="isSpared">The newer result has no forecast, and so cannot tell whether the waiting plan's peak will come.</param>
@@ -18,7 +18,7 @@ internal static class PlanSuccession
         plan.Kind == Planner.Predictive && (now < crossesAt || now < (plannedUntil ?? plan.MadeAt.AddDays(1)));
 
     private static string FamilyOf(Plan plan) =>
-        plan.Kind is PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Manual ? plan.Kind : Planner.Predictive;
+        plan.Kind is PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Manual or PlanKinds.Balance ? plan.Kind : Planner.Predictive;
 
     private static bool Overlap(Plan one, Plan other) =>
         one.Moves.Select(move => move.Segment).Intersect(other.Moves.Select(move => move.Segment)).Any()
