@@ -16,6 +16,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>Whether a plan can give it load. Other nodes count neither as capacity nor in the imbalance.</summary>
     public bool TakesLoad => IsPrimary != false;
 
+    /// <summary>A Valkey or Redis server deletes what has moved at once, and a job to it waits until its keys fit.</summary>
+    public bool ReusesMemory => IsPrimary is not null;
+
     /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
     public double BaseMillicores { get; init; }
 

@@ -21,7 +21,7 @@ internal enum BalancedResource
 internal sealed record Skew(double? Cpu, double? Memory)
 {
     /// <summary>Up to this skew, a resource counts as even.</summary>
-    internal const double Tolerance = 0.1;
+    internal const double Tolerance = 0.15;
 
     internal static Skew Unknown { get; } = new(null, null);
 

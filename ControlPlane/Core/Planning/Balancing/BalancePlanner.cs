@@ -14,8 +14,8 @@ internal sealed class BalancePlanner
 {
     public const string Kind = "balance";
 
-    // Half of the tolerance, so that noise brings no second plan.
-    private const double Aim = Skew.Tolerance / 2;
+    // Far within the tolerance, so that the errors of the measurements bring no second plan.
+    private const double Aim = 0.02;
 
     // The share of some uneven resource's harm that a plan has to remove.
     private const double LeastGain = 0.2;
@@ -40,7 +40,8 @@ internal sealed class BalancePlanner
         shares = [FairShares.OfCpu(input.Scores, leftOut), FairShares.OfMemory(input.Scores, leftOut)];
         model = new ClusterModel(input with { Scores = input.Scores.Likely() });
         double[] used = [.. model.Members.Select(FairShares.UsedMemory)];
-        columns = [Demand.PresentCpu(model), Demand.PresentMemory(model, used, MemoryPerByte(used)), .. Demand.Outlook(model)];
+        var cpu = Demand.PresentCpu(model, SteadyLoad.Of(input.Scores));
+        columns = [cpu, Demand.PresentMemory(model, used, MemoryPerByte(used)), .. Demand.Outlook(model)];
     }
 
     public BalanceResult Run()

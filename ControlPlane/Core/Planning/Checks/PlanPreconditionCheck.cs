@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.ControlPlane.Core.Planning.Balancing;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -123,12 +124,17 @@ internal static class PlanPreconditionCheck
         foreach (var (member, score) in board.Members.Zip(board.Nodes))
         {
             var coming = plan.Moves.Where(m => !begun.Contains(m.Number) && board.Map.Find(m.To)?.Replicas.Contains(member.Member.Id) == true).Sum(m => m.Bytes);
-            if (coming > 0 && coming > score.MemoryHeadroomBytes)
+            if (coming > 0 && coming - Freed(plan, board.Map, member) > score.MemoryHeadroomBytes)
             {
                 yield return $"{member.Member.Name} has {Words.Bytes((long)Math.Max(0, score.MemoryHeadroomBytes))} of memory left for moves, but the plan adds {Words.Bytes(coming)}";
             }
         }
     }
+
+    /// <summary>The bytes that will leave a server, if the plan may count on their memory. Only one that evens out does.</summary>
+    public static long Freed(Plan plan, ShardMap map, MemberLoad server) => plan.Kind == BalancePlanner.Kind && server.ReusesMemory
+        ? plan.Moves.Where(m => map.OwnerOf(m.Segment) == m.From && map.Find(m.From)!.Replicas.Contains(server.Member.Id)).Sum(m => m.Bytes)
+        : 0;
 
     /// <summary>Which constraints are against an action of a plan, in words; empty where none is. What an operator forbids after a plan was made holds for that plan too, also while it runs.</summary>
     /// <param name="number">Of the move, the transfer or the replacement.</param>

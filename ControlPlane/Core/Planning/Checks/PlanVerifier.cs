@@ -171,7 +171,7 @@ internal static class PlanVerifier
             bool Holds(ShardId shard) => input.Scores.Map.Find(shard)?.Replicas.Contains(member.Id) == true;
             var planned = plan.Moves.Where(m => Holds(m.To) && !(isDrain && Holds(m.From))).Sum(m => m.Bytes);
             var coming = planned + input.UnderWay.Where(m => !m.HasArrived && Holds(m.To)).DistinctBy(m => m.Segment).Sum(m => input.SegmentBytes[m.Segment.Value]);
-            if (planned > 0 && coming > room)
+            if (planned > 0 && coming - PlanPreconditionCheck.Freed(plan, input.Scores.Map, input.Scores.Members[i]) > room)
             {
                 found.Add($"{member.Name} has room for {room:0} bytes and gets {coming}");
             }

@@ -39,6 +39,9 @@ internal sealed class PlacementRules
     /// </summary>
     public bool ChangesMembers { get; init; }
 
+    /// <summary>The bytes that leave a node and whose memory it may use again; null if none count.</summary>
+    public Func<int, long>? Freed { get; init; }
+
     /// <summary>The segments that a constraint makes move together with one, including itself.</summary>
     public IReadOnlyList<int> UnitOf(int segment) => bundles.TryGetValue(segment, out var bundle) ? bundle.Segments : [segment];
 
@@ -215,7 +218,7 @@ internal sealed class PlacementRules
             : null;
     }
 
-    // What leaves a node frees nothing, because it may leave after the new data has arrived.
+    // As a rule, what leaves a node frees nothing, because it may leave after the new data has arrived.
     private string? WhyNoMemory(IPlacement placement, int shard, ReadOnlySpan<Change> moves)
     {
         foreach (var node in model.Holders[shard])
@@ -227,7 +230,7 @@ internal sealed class PlacementRules
                 continue;
             }
 
-            var (free, needed) = (headroom - Incoming(placement)[node], 0L);
+            var (free, needed) = (headroom + (Freed?.Invoke(node) ?? 0) - Incoming(placement)[node], 0L);
             foreach (var move in moves)
             {
                 needed += Copies(node, move) ? input.SegmentBytes[move.Item] : 0;

@@ -16,6 +16,7 @@ internal sealed class ChangeRules
 
     // Per node, its present CPU with all that arrives and without anything leaving.
     private readonly double[] cpuWithArrivals;
+    private readonly long[] bytesLeaving;
     private long bytesCopied;
 
     public ChangeRules(ClusterPlacement placement, PlanningOptions options)
@@ -23,7 +24,8 @@ internal sealed class ChangeRules
         this.placement = placement;
         this.options = options;
         model = placement.Model;
-        constraints = new PlacementRules(model, options);
+        bytesLeaving = new long[model.Members.Count];
+        constraints = new PlacementRules(model, options) { Freed = node => model.Members[node].ReusesMemory ? bytesLeaving[node] : 0 };
         filters = [BreaksConstraint, CopiesTooMuch, OverloadsShard, OverloadsNode, FillsNodeMeanwhile];
         presentCpu = Array.FindIndex(placement.Columns, column => column is { Resource: null, At: null });
         cpuWithArrivals = [.. model.Members.Select((_, node) => placement.NodeLoad(presentCpu, node))];
@@ -38,7 +40,9 @@ internal sealed class ChangeRules
     /// <summary>Counts changes that are about to be applied.</summary>
     public void Count(Change[] changes)
     {
-        bytesCopied += BytesOf(changes);
+        var bytes = BytesOf(changes);
+        bytesCopied += bytes;
+        Array.ForEach(changes[0].IsTransfer ? [] : model.Holders[changes[0].From], node => bytesLeaving[node] += bytes);
         foreach (var node in placement.NodesOf(changes[0]))
         {
             cpuWithArrivals[node] += Math.Max(0, placement.Effect(changes, presentCpu, node));

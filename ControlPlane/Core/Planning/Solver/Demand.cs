@@ -19,11 +19,10 @@ internal sealed record Demand(NodeResource? Resource, DateTimeOffset? At, float[
     /// <summary>The sharding threshold; infinite for resources other than CPU.</summary>
     public double ShardLimit { get; init; } = double.PositiveInfinity;
 
-    public static Demand PresentCpu(ClusterModel model)
-    {
-        var measured = model.Input.Scores.Measured;
-        return Of(model, resource: 0, at: null, (role, segment) => measured.Of(role, segment) ?? 0);
-    }
+    /// <param name="lead">Per segment, the leader's millicores.</param>
+    public static Demand PresentCpu(ClusterModel model, float[] lead) => Of(
+        model, resource: 0, at: null,
+        (role, segment) => role == LoadRole.Lead ? lead[segment] : model.Input.Scores.Measured.Of(role, segment) ?? 0);
 
     /// <param name="used">Per node, in bytes.</param>
     /// <param name="perByte">The memory that one byte of keys and values takes.</param>

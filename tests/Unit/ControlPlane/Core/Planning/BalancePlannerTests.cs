@@ -47,13 +47,33 @@ public sealed class BalancePlannerTests
     }
 
     [Theory]
-    [InlineData(1.08, false)]
-    [InlineData(1.12, true)]
+    [InlineData(1.13, false)]
+    [InlineData(1.17, true)]
     public void Only_a_skew_above_the_tolerance_gets_a_plan(double ratio, bool moves)
     {
         var cluster = Cluster.Of([200 * ratio, 200 * (2 - ratio)], [100, 100]);
 
         Assert.Equal(moves, Run(cluster.Input(), Both).Planned is not null);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Segments_that_only_look_hot_do_not_leave_the_source_uneven(int seed)
+    {
+        var (cluster, random) = (Cluster.Of([300, 100, 100, 100], [100, 100, 100, 100]), new Random(seed));
+        float[] Sample() => [.. cluster.Segments.Select(s => (float)(s.Millicores * (1 + (0.8 * ((2 * random.NextDouble()) - 1)))))];
+        LoadSample[] samples = [new(TimeSpan.FromSeconds(30), Sample(), []), new(TimeSpan.FromSeconds(30), Sample(), [])];
+        var measured = new MeasuredLoad([.. samples[0].Cpu.Zip(samples[1].Cpu, (one, other) => (one + other) / 2)], [])
+        {
+            Window = new LoadWindow(samples, LoadWindow.DefaultLasting),
+        };
+        var input = cluster.Input();
+
+        var plan = Run(input with { Scores = input.Scores with { Measured = measured } }, [BalancedResource.Cpu]).Planned!.Plan!;
+
+        Assert.InRange(SkewOf(cluster.After(plan).Cpu()), 0, 0.12);
     }
 
     [Fact]
@@ -119,6 +139,20 @@ public sealed class BalancePlannerTests
 
         var arriving = plan.Moves.Where(move => move.To == ClusterCase.Shard(2)).Sum(move => cluster[move].Millicores);
         Assert.InRange(620 + arriving, 800, 900);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_Valkey_and_Redis_take_hot_segments_into_the_memory_that_the_plan_frees(bool isEngine)
+    {
+        var cluster = Cluster.Of([80, 80, 240, 80], [690, 490, 240, 200]);
+        cluster = cluster with { Edit = member => member with { IsPrimary = isEngine ? true : null } };
+
+        var plan = Run(cluster.Input(), Both).Planned!.Plan!;
+
+        Assert.Equal(isEngine, plan.Moves.Count(move => move.To == ClusterCase.Shard(1)) > 5);
+        Assert.Equal(isEngine, SkewOf(cluster.After(plan).Cpu()) <= 0.1 && SkewOf(cluster.After(plan).Memory()) <= 0.1);
     }
 
     [Fact]
