@@ -21,7 +21,7 @@ internal static class ParseErrors
            where option.Option is Option<double> or Option<double?>
            from token in option.Tokens
            where token.Value.Contains(',', StringComparison.Ordinal)
-           select $"{option.Option.Name} {token.Value} has a comma. Use a number such as 1200.5.",
+           select $"{option.Option.Name} {token.Value} has a comma. Use a point for decimals, and no thousands separator.",
         .. command.Children.OfType<CommandResult>().SelectMany(NumbersWithComma),
     ];
 

@@ -20,7 +20,17 @@ public sealed class KnownKeys(IReadOnlyList<string> known)
 
     /// <summary>The error for an unknown key of a file. It never holds the value, which may be a secret.</summary>
     public string Refusal(SettingKey unknown) =>
-        $"{unknown.Origin}: {unknown.Key} is not a setting. Did you mean {Nearest(unknown.Key)}? Correct it or remove it.";
+        $"{unknown.Origin}: {unknown.Key} is not a setting. {Hint(unknown.Key, name => name)}Correct it or remove it.";
+
+    /// <summary>"Did you mean …? ", or nothing if no name is alike. A setting that was removed has no successor to suggest.</summary>
+    /// <param name="spell">Writes a key as the user has to type it.</param>
+    public string Hint(string key, Func<string, string> spell)
+    {
+        var nearest = Nearest(key);
+        var isAlike = Leaf(nearest).StartsWith(Leaf(key), StringComparison.OrdinalIgnoreCase)
+            || 2 * Distance(Leaf(key), Leaf(nearest)) <= Math.Max(4, Leaf(key).Length);
+        return isAlike ? $"Did you mean {spell(nearest)}? " : "";
+    }
 
     /// <summary>The known name that was probably meant. A correct name in the wrong section counts as two typing errors.</summary>
     public string Nearest(string key) => known

@@ -38,8 +38,8 @@ public static class OwnVariables
     /// <summary>The error for a key of <see cref="Keys"/> that nothing reads. It never holds the value, which may be a secret.</summary>
     public static string Refusal(string key, KnownKeys known)
     {
-        var nearest = known.With([.. OfNode, .. OfTools]).Nearest(key);
-        return $"The variable {NameOf(key)} is not a setting. Did you mean {NameOf(nearest)}? Correct it or unset it.";
+        var hint = known.With([.. OfNode, .. OfTools]).Hint(key, NameOf);
+        return $"The variable {NameOf(key)} is not a setting. {hint}Correct it or unset it.";
     }
 
     private static string NameOf(string key) => Prefix + key.Replace(":", "__", StringComparison.Ordinal);

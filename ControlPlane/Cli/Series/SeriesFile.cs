@@ -106,7 +106,7 @@ internal sealed class SeriesFile(InputFile file, ReadOptions options, InputWarni
         var number = (float)value.Number.Value;
         if (!float.IsFinite(number) || number < 0)
         {
-            warnings.Add(value.Line, "the value is missing, negative or infinite, and counts as a gap");
+            warnings.Add(value.Line, "the value is missing, unreadable, negative or infinite, and counts as a gap");
         }
 
         var mark = value.Number.IsAmbiguous ? value.Number.Mark : DecimalMark.Auto;

@@ -8,16 +8,23 @@ internal sealed class UnusableRows
     private const int FewRows = 3;
     private const double FewRatio = 0.05;
 
-    private (long Line, string Problem) first;
+    private readonly List<(long Line, string Problem)> named = [];
     private long lastLine;
     private long count;
 
     /// <param name="problem">Starts in lower case and has no full stop.</param>
     public void Add(long line, string problem)
     {
-        first = count == 0 ? (line, problem) : first;
-        count += line == lastLine ? 0 : 1;
+        if (line == lastLine)
+        {
+            return;
+        }
+
         lastLine = line;
+        if (++count <= FewRows)
+        {
+            named.Add((line, problem));
+        }
     }
 
     /// <param name="rows">Usable or not.</param>
@@ -29,6 +36,7 @@ internal sealed class UnusableRows
             return;
         }
 
+        var first = named[0];
         var text = $"{first.Problem} (unusable rows: {count} of {rows}";
         if (2 * count >= rows || count > Math.Max(FewRows, FewRatio * rows))
         {
@@ -36,5 +44,6 @@ internal sealed class UnusableRows
         }
 
         warnings.Add(first.Line, $"{text}, counted as gaps)");
+        named[1..].ForEach(row => warnings.Add(row.Line, row.Problem));
     }
 }

@@ -63,7 +63,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("Scorng:Quantile", "Scoring:Quantile", null)]
     [InlineData("Planning:Quantile", "Scoring:Quantile", null)]
     [InlineData("Logging:LogLevl:Default", "Logging:LogLevel:Default", "Logging:LogLevel:Default")]
-    [InlineData("Approval:KeptNothingToDo", "Approval:KeptSteering", null)]
+    [InlineData("Approval:KeptNothingToDo", "", null)]
     [InlineData("Node:Pasword", null, "Node:Password")]
     [InlineData("Nodes:ClientPort", "Node:ClientPort", "Node:ClientPort")]
     [InlineData("ClientProtocol:Limits:MaxBulk", null, "ClientProtocol:Limits:MaxBulkBytes")]
@@ -76,7 +76,8 @@ public sealed class SettingsFileTests : IDisposable
     {
         var file = Check($"{{\n \"{key}\": \"secret\" }}");
         string[] Expected(string? meant) =>
-            meant is null ? [] : [$"{FilePath}, line 2: {key} is not a setting. Did you mean {meant}? Correct it or remove it."];
+            meant is null ? []
+            : [$"{FilePath}, line 2: {key} is not a setting. {(meant == "" ? "" : $"Did you mean {meant}? ")}Correct it or remove it."];
 
         Assert.Equal(Expected(byControlPlane), UnknownSettings.Problems(file, new Hashtable()));
         Assert.Equal(Expected(byNode), NodeSettings.Problems(file, new Hashtable()));

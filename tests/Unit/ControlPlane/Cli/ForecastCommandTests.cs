@@ -163,7 +163,7 @@ public sealed class ForecastCommandTests : IDisposable
         var (code, error) = await RunAsync(Header + Rows("a", 40) + "b,2026-03-01T00:00:00Z,3\nb,2026-03-01T00:05:00Z,-1\nb,2026-03-01T00:10:00Z,NaN\n", "--horizon", "1");
 
         Assert.Equal(0, code);
-        Assert.Contains("line 43 and 1 more: the value is missing, negative or infinite", error, StringComparison.Ordinal);
+        Assert.Contains("line 43 and 1 more: the value is missing, unreadable, negative or infinite", error, StringComparison.Ordinal);
         Assert.Equal(3, (await File.ReadAllLinesAsync(Output, TestContext.Current.CancellationToken)).Length);
     }
 

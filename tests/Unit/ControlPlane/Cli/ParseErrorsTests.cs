@@ -27,6 +27,7 @@ public sealed class ParseErrorsTests
         using var error = new StringWriter();
 
         Assert.Equal(2, await CommandLine.RunAsync(arguments.Split(' '), error));
-        Assert.Equal($"{expected} has a comma. Use a number such as 1200.5. See --help.", error.ToString().TrimEnd());
+        Assert.Equal(
+            $"{expected} has a comma. Use a point for decimals, and no thousands separator. See --help.", error.ToString().TrimEnd());
     }
 }

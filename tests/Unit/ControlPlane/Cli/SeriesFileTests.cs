@@ -67,6 +67,7 @@ public sealed class SeriesFileTests
             Header + string.Concat(Enumerable.Range(0, rows).Select(i => $"a,{1773475200 + (60 * i)},{(i < bad ? "1.2 K" : "7")}\n"));
 
         Assert.Single(Read(Table(few)).Series);
+        Assert.Contains(Read(Table(few)).Warnings, warning => warning.StartsWith("line 3 and 1 more: '1.2 K'", StringComparison.Ordinal));
         var error = Assert.Throws<InputException>(() => Read(Table(few + 1)));
         Assert.Matches($"^line 2: '1.2 K' is not a number.*{few + 1} of {rows}, too many", error.Message);
     }
