@@ -5,7 +5,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <summary>The skew in words.</summary>
 internal static class BalanceText
 {
-    private const int MaxObstacles = 3;
+    private const int MaxObstacles = 3, MaxNames = 4;
 
     /// <summary>"CPU 4 %, memory 66 %"; null if neither is known.</summary>
     public static string? Of(Skew skew)
@@ -32,7 +32,7 @@ internal static class BalanceText
         var measured = Measured(balance).ToList();
         if (measured.Count == 0)
         {
-            return "Nothing to rebalance.";
+            return "There is no plan.";
         }
 
         var skews = string.Join(" and ", measured.Select(resource => $"{Percent(balance.Before.Of(resource))} for {Name(resource)}"));
@@ -46,17 +46,21 @@ internal static class BalanceText
     {
         foreach (var resource in balance.By.Except(Measured(balance)))
         {
-            yield return resource == BalancedResource.Cpu
-                ? "CPU is left out, because the cluster is idle or the load of its slots is not measured."
-                : "Memory is left out, because the cluster is nearly empty.";
+            yield return resource switch
+            {
+                BalancedResource.Memory => "Memory is left out, because the cluster is nearly empty.",
+                _ when balance.Servers.All(server => server.CpuBefore is not null) => "CPU is left out, because the cluster is idle.",
+                _ => "CPU is left out, because the load of the slots is not known. Measuring it takes about a minute after a start; "
+                    + "if it stays unknown, \"shardconsole doctor\" says why.",
+            };
         }
 
         var uneven = balance.Servers.Where(server => server.Obstacle is not null).ToList();
         foreach (var servers in uneven.GroupBy(server => server.Obstacle).Take(MaxObstacles))
         {
-            var others = servers.Count() - 1;
-            var subject = others == 0 ? $"{servers.First().Name} stays" : $"{servers.First().Name} and {Show.Of(others, "other")} stay";
-            yield return $"{subject} uneven: {servers.Key}.";
+            var names = string.Join(", ", servers.Take(MaxNames).Select(server => server.Name));
+            var others = servers.Count() > MaxNames ? $" and {servers.Count() - MaxNames} more" : "";
+            yield return $"{names}{others} {(servers.Count() == 1 ? "stays" : "stay")} uneven: {servers.Key}.";
         }
     }
 

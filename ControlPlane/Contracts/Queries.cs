@@ -138,7 +138,7 @@ internal interface IPlanBench
     Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation);
 
     /// <summary>Proposes a plan that evens out the resources, if they are uneven.</summary>
-    Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation);
+    Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, string reason, CancellationToken cancellation);
 
     /// <summary>The same, but it stores nothing.</summary>
     Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation);

@@ -9,6 +9,8 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 /// <summary>Plans that even out CPU and memory.</summary>
 internal static class RebalanceEndpoints
 {
+    private const int MaxReason = 1000;
+
     /// <param name="plans">The routes under /plans that need an operator.</param>
     public static void Map(RouteGroupBuilder plans)
     {
@@ -23,21 +25,22 @@ internal static class RebalanceEndpoints
     }
 
     private static Task<IResult> ProposeAsync(RebalanceBody body, HttpContext http, IPlanBench bench, CancellationToken cancellation) =>
-        RespondAsync(body, resources => bench.RebalanceAsync(resources, Caller.ActorOf(http), cancellation));
+        RespondAsync(body, resources => bench.RebalanceAsync(resources, Caller.ActorOf(http), body.Reason ?? "", cancellation));
 
     private static Task<IResult> PreviewAsync(RebalanceBody body, IPlanBench bench, CancellationToken cancellation) =>
         RespondAsync(body, resources => bench.PreviewRebalanceAsync(resources, cancellation));
 
     private static async Task<IResult> RespondAsync(RebalanceBody body, Func<BalancedResource[], Task<BalanceResponse>> plan)
     {
+        var check = new RequestCheck();
         var all = Enum.GetValues<BalancedResource>();
-        var chosen = body.By is [_, ..] ? [.. all.Intersect(body.By)] : all;
+        check.Text("reason", body.Reason, 0, MaxReason);
         if (body.By?.Except(all).Any() == true)
         {
-            return Refusals.Of(new Outcome("invalid", "by: The resources are cpu and memory."));
+            check.Add("by", "The resources are cpu and memory.");
         }
 
-        return await plan(chosen) switch
+        return check.Refusal ?? await plan(body.By is [_, ..] ? [.. all.Intersect(body.By)] : all) switch
         {
             { Proposal: { Id: { } id } proposed } => Results.Created($"/api/v1/plans/{id}", proposed),
             { Proposal: { } unsaved } => Results.Ok(unsaved),

@@ -20,7 +20,8 @@ internal sealed record MoveBody(
 
 /// <summary>A request to even out the cluster.</summary>
 /// <param name="By">The resources to even out. Default: both.</param>
-internal sealed record RebalanceBody(IReadOnlyList<BalancedResource>? By) : IBody;
+/// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>
+internal sealed record RebalanceBody(IReadOnlyList<BalancedResource>? By, string? Reason) : IBody;
 
 /// <summary>Approves a plan.</summary>
 /// <param name="StartAt">Start time, in model time and in the future. Default: now.</param>

@@ -58,7 +58,7 @@ internal sealed class RebalanceCommand
     {
         var words = (run.Parsed.GetValue(by) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries));
         return proposing.RunAsync<BalanceProposal>(
-            run, "plans/rebalance", new RebalanceBody([.. words.Select(ResourceOf)]),
+            run, "plans/rebalance", new RebalanceBody([.. words.Select(ResourceOf)], proposing.ReasonOf(run.Parsed)),
             (proposal, print) => Describe(proposal, print, run.Print));
     }
 }

@@ -74,7 +74,7 @@ public sealed partial class RebalanceDialog
     {
         await deed.DoAsync(async () =>
         {
-            var (outcome, _) = await Bench.RebalanceAsync(Resources, By, CancellationToken.None);
+            var (outcome, _) = await Bench.RebalanceAsync(Resources, By, "", CancellationToken.None);
             if (outcome is not { Done: true, Id: { } id })
             {
                 return outcome.Detail;

@@ -14,17 +14,21 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Drives <see cref="BalancePlanner"/>: gathers its input, words and verifies its plan, and stores that as proposed.</summary>
 internal sealed class BalancePlans(IFleet fleet, PlanningInputs inputs, PlanStore plans, SettingsStore settings)
 {
-    /// <param name="by">Null for a preview, which stores nothing.</param>
-    public Task<BalanceResponse> MakeAsync(IReadOnlyList<BalancedResource> resources, Actor? by, CancellationToken cancellation) =>
-        RunAsync(resources, planner => planner.Run(), by, null, cancellation);
+    public Task<BalanceResponse> PreviewAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation) =>
+        RunAsync(resources, planner => planner.Run(), proposer: null, cancellation);
 
-    public async Task<Outcome> RefreshAsync(StoredPlan plan, Actor by, CancellationToken cancellation) =>
-        (await RunAsync(plan.Findings.Balance!.By, planner => planner.Run(), by, plan, cancellation)).Outcome;
+    public Task<BalanceResponse> MakeAsync(
+        IReadOnlyList<BalancedResource> resources, Actor by, string reason, CancellationToken cancellation) =>
+        RunAsync(resources, planner => planner.Run(), new Proposer(by, reason, Origin: null), cancellation);
+
+    public Task<Outcome> RefreshAsync(StoredPlan plan, Actor by, CancellationToken cancellation) =>
+        DeriveAsync(planner => planner.Run(), new Proposer(by, "", plan), cancellation);
 
     /// <summary>Proposes some of a plan's actions in its place.</summary>
-    public async Task<Outcome> EditAsync(
-        StoredPlan plan, IReadOnlyList<Move> moves, IReadOnlyList<LeaderTransfer> transfers, Actor by, CancellationToken cancellation) =>
-        (await RunAsync(plan.Findings.Balance!.By, planner => planner.Evaluate(moves, transfers), by, plan, cancellation)).Outcome;
+    public Task<Outcome> EditAsync(
+        StoredPlan plan, IReadOnlyList<Move> moves, IReadOnlyList<LeaderTransfer> transfers, string reason, Actor by,
+        CancellationToken cancellation) =>
+        DeriveAsync(planner => planner.Evaluate(moves, transfers), new Proposer(by, reason, plan), cancellation);
 
     private static PlanningResult Worded(PlanningResult result, Balance balance)
     {
@@ -39,8 +43,14 @@ internal sealed class BalancePlans(IFleet fleet, PlanningInputs inputs, PlanStor
         return result with { Plan = worded, Headline = headline, Reason = reason };
     }
 
+    private async Task<Outcome> DeriveAsync(Func<BalancePlanner, BalanceResult> decide, Proposer proposer, CancellationToken cancellation)
+    {
+        var (outcome, _) = await RunAsync(proposer.Origin!.Findings.Balance!.By, decide, proposer, cancellation);
+        return outcome is { Done: true, Id: null } ? outcome with { Code = "nothing-to-do" } : outcome;
+    }
+
     private async Task<BalanceResponse> RunAsync(
-        IReadOnlyList<BalancedResource> resources, Func<BalancePlanner, BalanceResult> decide, Actor? by, StoredPlan? origin,
+        IReadOnlyList<BalancedResource> resources, Func<BalancePlanner, BalanceResult> decide, Proposer? proposer,
         CancellationToken cancellation)
     {
         var inForce = settings.Now;
@@ -67,18 +77,22 @@ internal sealed class BalancePlans(IFleet fleet, PlanningInputs inputs, PlanStor
         var plan = result.Plan!;
         if (PlanVerifier.BrokenRules(input, plan, result.Basis, inForce.Planning) is [var broken, ..])
         {
-            return new BalanceResponse(new Outcome("conflict", $"The plan failed a safety check: {broken}. Rebalance again."));
+            return new BalanceResponse(new Outcome("conflict", $"The plan failed a safety check: {broken}."));
         }
 
-        var findings = PlanFindings.Of(result, "", plan.MadeAt) with { Balance = balance, MadeFrom = origin?.Id };
-        findings = findings with { CutFrom = origin?.Largest ?? default };
+        var findings = PlanFindings.Of(result, "", plan.MadeAt) with
+        {
+            Balance = balance,
+            MadeFrom = proposer?.Origin?.Id,
+            CutFrom = proposer?.Origin?.Largest ?? default,
+        };
         var proposal = Describe(plan, findings);
-        if (by is not { } proposer)
+        if (proposer is null)
         {
             return new BalanceResponse(new Outcome(null, plan.Reason), proposal);
         }
 
-        await plans.ProposeAsync(plan, findings, proposer, cancellation);
+        await plans.ProposeAsync(plan, findings, proposer.By, cancellation, proposer.Reason);
         return new BalanceResponse(new Outcome(null, plan.Reason, plan.Hash), proposal with { Id = plan.Hash });
     }
 
@@ -95,4 +109,7 @@ internal sealed class BalancePlans(IFleet fleet, PlanningInputs inputs, PlanStor
             ExpectedStallMs = summary.ExpectedStallMs,
         };
     }
+
+    /// <param name="Origin">The plan that is edited or recomputed; otherwise null.</param>
+    private sealed record Proposer(Actor By, string Reason, StoredPlan? Origin);
 }

@@ -89,7 +89,7 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
             return new MoveResult(new Outcome(null, plan.Reason), proposal);
         }
 
-        await plans.ProposeAsync(plan, findings, proposer, cancellation);
+        await plans.ProposeAsync(plan, findings, proposer, cancellation, selection.Reason);
         return new MoveResult(new Outcome(null, plan.Reason, plan.Hash), proposal with { Id = plan.Hash });
     }
 

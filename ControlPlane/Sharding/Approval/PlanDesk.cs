@@ -54,12 +54,13 @@ internal sealed class PlanDesk(
         manual.MakeAsync(request, null, cancellation);
 
     /// <inheritdoc/>
-    public Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation) =>
-        balancing.MakeAsync(resources, by, cancellation);
+    public Task<BalanceResponse> RebalanceAsync(
+        IReadOnlyList<BalancedResource> resources, Actor by, string reason, CancellationToken cancellation) =>
+        balancing.MakeAsync(resources, by, reason, cancellation);
 
     /// <inheritdoc/>
     public Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation) =>
-        balancing.MakeAsync(resources, null, cancellation);
+        balancing.PreviewAsync(resources, cancellation);
 
     /// <inheritdoc/>
     public Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
@@ -124,7 +125,7 @@ internal sealed class PlanDesk(
         return await (plan.Plan.Kind switch
         {
             PlanKinds.Manual => manual.EditAsync(plan, moves, why, by, cancellation),
-            PlanKinds.Balance => balancing.EditAsync(plan, moves, transfers, by, cancellation),
+            PlanKinds.Balance => balancing.EditAsync(plan, moves, transfers, why, by, cancellation),
             PlanKinds.Membership => membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation),
             _ => maker.MakeFromAsync(by, plan, moves, transfers, why.TrimEnd('.') + ".", cancellation),
         });

@@ -39,7 +39,7 @@ internal sealed class PlanStore(
     public int Version => Volatile.Read(ref changes);
 
     /// <summary>Keeps a new plan as Proposed; other proposed plans expire where the newer one takes their place. Those for load and those of members leave each other alone, and so do those of members that touch no segment and no replica in common.</summary>
-    public async Task ProposeAsync(Plan plan, PlanFindings findings, Actor by, CancellationToken cancellation)
+    public async Task ProposeAsync(Plan plan, PlanFindings findings, Actor by, CancellationToken cancellation, string reason = "")
     {
         var entries = new List<AuditEntry>();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
@@ -60,7 +60,7 @@ internal sealed class PlanStore(
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
-            var comment = findings.Manual is { Reason.Length: > 0 } manual ? manual.Reason : null;
+            var comment = reason.Length > 0 ? reason : null;
             var state = fleet.State;
             var stored = findings.In(state, plan) with { Separated = SeparatedPairs.Of(plan, state, patterns.Links()) };
             var row = NewRow(plan.Hash, PlanState.Proposed, plan, stored, by.Name, comment ?? plan.Reason);

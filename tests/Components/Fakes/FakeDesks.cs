@@ -91,7 +91,7 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
     public Task<BalanceResponse> PreviewRebalanceAsync(IReadOnlyList<BalancedResource> resources, CancellationToken cancellation) =>
         Task.FromResult(Balancing(resources));
 
-    public Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, CancellationToken cancellation)
+    public Task<BalanceResponse> RebalanceAsync(IReadOnlyList<BalancedResource> resources, Actor by, string reason, CancellationToken cancellation)
     {
         Asked.Add($"rebalance {string.Join(',', resources)} by {by}");
         return Task.FromResult(Balancing(resources));

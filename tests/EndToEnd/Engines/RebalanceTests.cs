@@ -22,9 +22,11 @@ public sealed class RebalanceTests
         var proposal = await Eventually.ValueAsync("the sizes are measured", async () =>
             (await rest.TryPostAsync("/api/v1/plans/rebalance", ByMemory)).TryGetProperty("id", out var id) ? id.GetString() : null);
         Assert.True(await rest.ApproveAsync(proposal));
-        var second = "";
-        await Eventually.TrueAsync("the moves have ended and were measured", async () =>
-            (second = $"{await rest.TryPostAsync("/api/v1/plans/rebalance/preview", ByMemory)}").Contains("\"servers\"", StringComparison.Ordinal));
+        var second = await Eventually.ValueAsync("the moves have ended and were measured", async () =>
+        {
+            var preview = await rest.TryPostAsync("/api/v1/plans/rebalance/preview", ByMemory);
+            return preview.TryGetProperty("balance", out _) ? preview.Text("detail") : null;
+        });
 
         Assert.Contains("The cluster is even", second, StringComparison.Ordinal);
         var keys = await Task.WhenAll(cluster.Servers.Select(async server => long.Parse($"{await server.RunAsync("DBSIZE")}"[1..], null)));

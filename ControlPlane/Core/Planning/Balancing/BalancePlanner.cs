@@ -27,6 +27,7 @@ internal sealed class BalancePlanner
     private readonly PlanningOptions options;
     private readonly IReadOnlyList<BalancedResource> by;
     private readonly HashSet<NodeId> leftOut;
+    private readonly bool knowsCpu;
     private readonly FairShares?[] shares;
     private readonly ClusterModel model;
     private readonly Demand[] columns;
@@ -37,6 +38,7 @@ internal sealed class BalancePlanner
         this.options = options;
         this.by = by;
         leftOut = FairShares.LeftOut(input.Excluded, input.Constraints);
+        knowsCpu = FairShares.KnowsCpu(input.Scores, leftOut);
         shares = [FairShares.OfCpu(input.Scores, leftOut), FairShares.OfMemory(input.Scores, leftOut)];
         model = new ClusterModel(input with { Scores = input.Scores.Likely() });
         double[] used = [.. model.Members.Select(FairShares.UsedMemory)];
@@ -124,7 +126,7 @@ internal sealed class BalancePlanner
     {
         var member = model.Members[node];
         var capacity = member.Member.Capacity.CpuMillicores;
-        double? CpuIn(ClusterPlacement placement) => capacity > 0 && !member.KeepsSlots ? placement.NodeLoad(Cpu, node) / capacity : null;
+        double? CpuIn(ClusterPlacement placement) => capacity > 0 && knowsCpu ? placement.NodeLoad(Cpu, node) / capacity : null;
         long MemoryIn(ClusterPlacement placement) => (long)Math.Round(Math.Max(0, placement.NodeLoad(Memory, node)));
 
         return new ServerBalance(

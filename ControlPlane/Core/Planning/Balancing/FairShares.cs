@@ -21,12 +21,16 @@ internal sealed record FairShares(double[] Used, double[] Targets)
     public static bool TakesPart(MemberLoad member, IReadOnlySet<NodeId> leftOut) =>
         member is { Alive: true, TakesLoad: true } && !leftOut.Contains(member.Member.Id);
 
+    /// <summary>Whether the CPU of every segment is measured.</summary>
+    public static bool KnowsCpu(ScoreBoard board, IReadOnlySet<NodeId> leftOut) =>
+        !board.Members.Any(member => TakesPart(member, leftOut) && member.KeepsSlots)
+        && Enumerable.Range(0, board.Map.SegmentCount).All(segment => board.Measured.Of(LoadRole.Lead, segment) is not null);
+
     /// <summary>Null if the cluster is idle, or it is unknown which segments cause the load.</summary>
     public static FairShares? OfCpu(ScoreBoard board, IReadOnlySet<NodeId> leftOut)
     {
         var measured = board.Measured;
-        if (board.Members.Any(member => TakesPart(member, leftOut) && member.KeepsSlots)
-            || Enumerable.Range(0, board.Map.SegmentCount).Any(segment => measured.Of(LoadRole.Lead, segment) is null))
+        if (!KnowsCpu(board, leftOut))
         {
             return null;
         }

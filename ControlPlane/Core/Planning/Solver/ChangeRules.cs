@@ -57,7 +57,9 @@ internal sealed class ChangeRules
             return constraints.WhyNotLead(placement, first.Item, first.To);
         }
 
-        return constraints.WhyStays(first.Item) is { } stays ? $"segment {first.Item}: {stays}" : constraints.WhyNot(placement, changes);
+        return constraints.WhyStays(first.Item) is { } stays
+            ? $"the segments that would help cannot move, such as {first.Item} ({stays})"
+            : constraints.WhyNot(placement, changes);
     }
 
     private string? CopiesTooMuch(Change[] changes) =>

@@ -92,7 +92,7 @@ public sealed class BalancePlannerTests
 
         var (balance, planned) = Run(cluster.Input(), Both);
 
-        Assert.Equal((null, null), (balance.Before.Cpu, planned));
+        Assert.Equal((null, null, null), (balance.Before.Cpu, balance.Servers[0].CpuBefore, planned));
     }
 
     [Fact]

@@ -31,9 +31,10 @@ public sealed class BalancePlanTests : HotShardCase
         await World.Job().TurnAsync(default);
         Assert.Equal(PlanState.Proposed, (await FindAsync(first.Id)).State);
 
-        var edited = await World.Desk.EditAsync(first.Id, null, [], [1], "ann", "", default);
+        var edited = await World.Desk.EditAsync(first.Id, null, [], [1], "ann", "demo at 14:30", default);
         var (part, whole) = (await DetailAsync(edited.Id!), await DetailAsync(first.Id));
         Assert.Equal((PlanState.Expired, PlanKinds.Balance, 1), (whole.Summary.State, part.Summary.Kind, part.Summary.ActionCount));
+        Assert.EndsWith("demo at 14:30", part.Log[0].Reason, StringComparison.Ordinal);
         Assert.True(part.Balance!.After.Cpu > whole.Balance!.After.Cpu);
     }
 
@@ -48,11 +49,13 @@ public sealed class BalancePlanTests : HotShardCase
         await RunAsync(plan);
         var atOnce = (await World.Desk.PreviewRebalanceAsync(Cpu, default)).Outcome;
         World.Real.Advance(TimeSpan.FromSeconds(21));
-        var later = (await World.Desk.RebalanceAsync(Cpu, "ann", default)).Outcome;
+        var later = (await World.Desk.RebalanceAsync(Cpu, "ann", "", default)).Outcome;
 
         Assert.Equal(("conflict", plan.Id), (whileScheduled.Code, whileScheduled.Id));
         Assert.Equal("The last move has not been measured yet. Try again in 20 s.", atOnce.Detail);
-        Assert.True(later is { Done: true, Id: null } && later.Detail.StartsWith("The cluster is even", StringComparison.Ordinal), later.Detail);
+        Assert.Equal((true, null), (later.Done, later.Id));
+        Assert.StartsWith("The cluster is even", later.Detail, StringComparison.Ordinal);
+        Assert.Equal("nothing-to-do", (await World.Desk.RefreshAsync(plan.Id, "ann", default)).Code);
     }
 
     [Fact]
@@ -92,5 +95,6 @@ public sealed class BalancePlanTests : HotShardCase
         await world.Scores.RefreshAsync(default);
     }
 
-    private async Task<StoredPlan> RebalanceAsync() => await FindAsync((await World.Desk.RebalanceAsync(Cpu, "ann", default)).Outcome.Id!);
+    private async Task<StoredPlan> RebalanceAsync() =>
+        await FindAsync((await World.Desk.RebalanceAsync(Cpu, "ann", "", default)).Outcome.Id!);
 }
