@@ -13,7 +13,8 @@ internal static class PlanPhrases
     public static string? Label(PlanSummary plan) => plan.Purpose switch
     {
         PlanKinds.Membership => "fill or drain",
-        PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or PlanKinds.Manual or PlanKinds.Balance or Planner.Reactive => plan.Purpose,
+        PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or PlanKinds.Manual or PlanKinds.Balance or Planner.Reactive =>
+            plan.Purpose,
         SteeringPlanner.Kind => "leader balancing",
         RebalancePlanner.Kind => "low priority",
         _ => null,

@@ -5,7 +5,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
-/// <summary>Which waiting plans a new result ends. Load, membership, resize, manual and balance plans each replace only their own kind.</summary>
+/// <summary>Which waiting plans a new result ends. Load, membership, resize, manual and balance plans replace only their kind.</summary>
 internal static class PlanSuccession
 {
     /// <param name="isSpared">The newer result has no forecast, and so cannot tell whether the waiting plan's peak will come.</param>
